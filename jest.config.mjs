@@ -1,28 +1,7 @@
-// Runs the TypeScript sources as ES modules. Node itself strips the types.
+// `npx jest FILE` works for each test, whichever Node starts it. Contract tests need the flag.
+import { settings } from './test/support/jest-settings.mjs';
+import { rerunWithNewNode } from './tools/preflight/node.mjs';
 
-const files = { extensionsToTreatAsEsm: ['.ts'], moduleFileExtensions: ['ts', 'mjs', 'js', 'json'] };
+await rerunWithNewNode(['--experimental-vm-modules']);
 
-/** Each file of tests loads all modules again. `npm run mutants` also runs unit tests this way. */
-export const isolated = {
-  ...files,
-  testEnvironment: '<rootDir>/test/support/environment.mjs',
-  transform: { '\\.ts$': '<rootDir>/test/support/strip-types.mjs' },
-};
-
-/** Files share the modules of their process. Loading them again would take longer than most tests. */
-const shared = {
-  ...files,
-  runner: ['jest-light-runner', { runtime: 'child_process' }],
-  setupFiles: ['<rootDir>/test/support/globals.mjs'],
-};
-
-export default {
-  maxWorkers: 2,
-  // For isolated files. No time fails a test: this only ends a test that hangs, also on a slow machine.
-  testTimeout: 300_000,
-  workerIdleMemoryLimit: '512MB',
-  projects: [
-    { ...shared, testMatch: ['<rootDir>/test/{unit,worlds}/**/*.test.ts'] },
-    { ...isolated, testMatch: ['<rootDir>/test/contract/**/*.test.ts'] },
-  ],
-};
+export default settings;

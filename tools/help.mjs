@@ -5,7 +5,7 @@
 
 /** For every command that can start the local cluster. */
 const localClusterNeeds = `Needs
-  Linux, root, Node 20 or newer with npm, Go 1.26 or newer. The first run installs missing
+  Linux, root, Node 24 with npm, Go 1.26 or newer. The first run installs missing
   Debian packages, and builds what it needs: Kubernetes and one version of etcd take about six
   minutes on two free cores, and 6 GB of disk. Later runs use them again. They are in
   ~/.cache/etcd-operator; ETCD_OPERATOR_CACHE names another folder.`;
@@ -32,7 +32,7 @@ Options
   --write   rewrite format and generated files first
 
 Needs
-  Node 20 or newer with npm.
+  Node 24 with npm.
 
 Examples
   npm run check
@@ -77,7 +77,7 @@ Options
   --only NAME         only guards whose name contains NAME
 
 Needs
-  Node 20 or newer with npm.
+  Node 24 with npm.
 
 Examples
   npm run mutants
@@ -97,7 +97,7 @@ test/e2e/diagnostics/ has a dump of each cluster. A dump has no secrets, and no 
 etcd.
 
 Needs
-  Node 20 or newer with npm.
+  Node 24 with npm.
 
 Examples
   kubectl -n etcd-operator-system port-forward deploy/etcd-operator 8082 &
@@ -174,7 +174,7 @@ Options
   and all other flags of the operator: see docs/install.md.
 
 Needs
-  Node 20 or newer with npm, and a cluster with the CRDs: kubectl apply -k manifests/crd
+  Node 24 with npm, and a cluster with the CRDs: kubectl apply -k manifests/crd
 
 Examples
   npm run operator -- --lease-namespace default
@@ -238,7 +238,7 @@ Options
                       Default: all
 
 Needs
-  Node 20 or newer with npm. The first run downloads Node for each platform, and keeps it in
+  Node 24 with npm. The first run downloads Node for each platform, and keeps it in
   ~/.cache/etcd-operator.
 
 Examples
@@ -256,7 +256,7 @@ Options
   --out FOLDER        default: dist/docs
 
 Needs
-  Node 20 or newer with npm.
+  Node 24 with npm.
 
 Examples
   npm run docs
@@ -283,7 +283,7 @@ Options
                       etcdc.yaml installs the plugin with krew
 
 Needs
-  Node 20 or newer with npm, and access to the registry of the base image.
+  Node 24 with npm, and access to the registry of the base image.
 
 Examples
   npm run release

@@ -5,7 +5,7 @@ import { otherOperators } from './reference.ts';
 
 const head = `# Benchmarks
 
-\`npm run bench\` writes this page. You need Linux, root, Node 20, npm and Go 1.26. The command starts a local Kubernetes cluster with three nodes, and installs the operator with its chart.
+\`npm run bench\` writes this page. You need Linux, root, Node 24, npm and Go 1.26. The command starts a local Kubernetes cluster with three nodes, and installs the operator with its chart.
 
 **By hand** is the floor: a script does the same work without the operator. The script creates all objects at once, knows at once what happened, and waits only for etcd. Its members have the same kind of volume, the same requests and the same version.
 

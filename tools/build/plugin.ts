@@ -104,7 +104,7 @@ async function insideNode(folder: string, node: string, code: Uint8Array, packag
     const [main, output, config] = [join(work, 'plugin.cjs'), join(work, 'blob'), join(work, 'config.json')];
     await writeFile(main, code);
     await writeFile(config, JSON.stringify({ main, output, disableExperimentalSEAWarning: true }));
-    await run(process.execPath, ['--experimental-sea-config', config]);
+    await run(await pinnedNode(), ['--experimental-sea-config', config]);
     const program = join(folder, `kubectl-etcdc${extname(node)}`);
     await copyFile(node, program);
     await chmod(program, 0o755);
@@ -119,6 +119,12 @@ async function insideNode(folder: string, node: string, code: Uint8Array, packag
   } finally {
     await rm(work, { recursive: true });
   }
+}
+
+/** Node reads only a script that the same version of Node has prepared, and the Node that runs us can be any. */
+async function pinnedNode(): Promise<string> {
+  const { os, cpu, node } = platforms[ownPlatform()];
+  return join(await pinnedPackages('plugin', { os, cpu }), node);
 }
 
 /** macOS refuses a program that was changed after its signature. So Node stays as it is, and a script starts it. */

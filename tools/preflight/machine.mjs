@@ -2,43 +2,42 @@
 // Looks at the machine, refuses what it can't mend (before anything is installed or built) and installs missing Debian
 // packages. What is needed and what the answer is, is decided in needs.mjs.
 import { execFileSync } from 'node:child_process';
-import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs';
+import { existsSync, statfsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { cacheFolder, checkout, isBuilt } from '../build/catalog.mjs';
 import { installPackages } from './apt.mjs';
 import { modulesInstalled } from './modules.mjs';
 import { debianPackages, diskNeeds, needsOf, problems } from './needs.mjs';
+import { onPath } from './path.mjs';
 import { Refusal } from './refusal.mjs';
 
 /**
- * Makes the machine ready for a command; the environment that the command is to be run in comes back.
+ * Makes the machine ready for a command.
  * @param {import('../help.mjs').Command} command
  * @param {readonly string[]} args
  */
 export function prepareMachine(command, args) {
   const needs = needsOf(command, args);
-  const environment = environmentWithGo();
-  const machine = lookAt(needs, environment);
+  completePath();
+  const machine = lookAt(needs);
   const found = problems(needs, machine, command);
   if (found.length > 0) throw new Refusal(found.join('\n'));
   if (needs.localCluster && machine.missingPackages.length > 0) installPackages(machine.missingPackages, isThere);
-  return environment;
 }
 
 /** sudo drops /usr/local/go/bin from the PATH, and sbin is missing from that of many users. */
-function environmentWithGo() {
-  const folders = [join(checkout, 'node_modules/.bin'), process.env['PATH'], '/usr/local/go/bin', '/usr/sbin', '/sbin'];
-  return { ...process.env, PATH: folders.join(delimiter) };
+function completePath() {
+  const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/local/go/bin', '/usr/sbin', '/sbin'];
+  process.env['PATH'] = [...new Set(folders)].join(delimiter);
 }
 
 /**
  * @param {import('./needs.mjs').Needs} needs
- * @param {NodeJS.ProcessEnv} environment
  * @returns {import('./needs.mjs').Machine}
  */
-function lookAt(needs, environment) {
-  const [goVersion, goCache, goModules] = askGo(environment);
+function lookAt(needs) {
+  const [goVersion, goCache, goModules] = askGo();
   const missing = needs.builds.filter((name) => goVersion === undefined || !isBuilt(name, goVersion));
   const disk = diskNeeds(missing, modulesInstalled());
   return {
@@ -58,13 +57,10 @@ function lookAt(needs, environment) {
   };
 }
 
-/**
- * @param {NodeJS.ProcessEnv} env
- * @returns {string[]}
- */
-function askGo(env) {
+/** @returns {string[]} */
+function askGo() {
   try {
-    const answer = execFileSync('go', ['env', 'GOVERSION', 'GOCACHE', 'GOMODCACHE'], { env, encoding: 'utf8' });
+    const answer = execFileSync('go', ['env', 'GOVERSION', 'GOCACHE', 'GOMODCACHE'], { encoding: 'utf8' });
     return answer.trim().split('\n');
   } catch {
     return [];
@@ -90,15 +86,5 @@ function place(path, neededGB) {
  */
 function isThere(program) {
   if (program.startsWith('/')) return existsSync(program);
-  return (environmentWithGo().PATH ?? '').split(delimiter).some((folder) => isExecutable(join(folder, program)));
-}
-
-/** @param {string} path */
-function isExecutable(path) {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
+  return onPath(program).length > 0;
 }

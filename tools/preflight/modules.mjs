@@ -26,7 +26,7 @@ export function installModules() {
 }
 
 /**
- * npm on the Node that it came with: node_modules may hold another one, and is about to be removed.
+ * The npm that started us, on the Node that it came with.
  * @returns {[string, ...string[]]}
  */
 export function npmCommand() {

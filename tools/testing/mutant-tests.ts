@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import jestConfig, { isolated } from '../../jest.config.mjs';
 import type { Edit } from '../../test/support/edited.mjs';
+import { isolated, settings } from '../../test/support/jest-settings.mjs';
 import { checkout } from '../build/catalog.mjs';
 import { pipe, type Tested } from './mutant-reporter.ts';
 import { startJest } from './programs.ts';
@@ -45,7 +45,6 @@ export async function runMutantTests(mutants: readonly Mutant[], onResult: (test
 
 /** To Jest, each mutant is a project. */
 function configFor(mutants: readonly Mutant[]): object {
-  const { projects: _, ...settings } = jestConfig;
   return {
     ...settings,
     rootDir: checkout,

@@ -13,7 +13,7 @@ test('src/etcd/gen is what is generated from src/etcd/proto', async () => {
   try {
     const template = ['--template', 'src/etcd/proto/buf.gen.yaml'];
     const buf = ['node_modules/.bin/buf', 'generate', 'src/etcd/proto', ...template, '--output', folder];
-    await promisify(execFile)('node_modules/.bin/node', buf, { cwd: checkout });
+    await promisify(execFile)(process.execPath, buf, { cwd: checkout });
     const path = 'src/etcd/gen/rpc_pb.ts';
     const [generated, committed] = [
       await readFile(join(folder, path), 'utf8'),

@@ -1,0 +1,21 @@
+// @ts-check
+// How finished programs come from the channel conda-forge. Only the channel's name is given, so a mirror in the user's settings applies.
+import { join } from 'node:path';
+import { isExecutable, onPath } from '../preflight/path.mjs';
+
+/** Its installer makes micromamba a function of the shell, and names the program in MAMBA_EXE. */
+export function micromamba() {
+  return [...onPath('micromamba'), process.env['MAMBA_EXE'] ?? ''].find(isExecutable);
+}
+
+/**
+ * Installs into `work`/made. Downloads stay below `work`, so nothing is left when that folder goes.
+ * @param {string} work
+ * @param {readonly string[]} args packages, and more options
+ * @returns {[string, ...string[]]}
+ */
+export function condaCommand(work, args) {
+  const where = ['--root-prefix', join(work, 'downloads'), '--prefix', join(work, 'made')];
+  const channel = ['--override-channels', '--channel', 'conda-forge'];
+  return [micromamba() ?? 'micromamba', 'create', '--yes', ...where, ...channel, ...args];
+}

@@ -1,0 +1,89 @@
+// @ts-check
+// Finds the Node that our code needs: the one that runs, one on the PATH, or one from conda-forge in the cache folder.
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { constants } from 'node:os';
+import { join } from 'node:path';
+import { cacheFolder, versions } from '../build/catalog.mjs';
+import { condaCommand, micromamba } from '../build/conda.mjs';
+import { onPath } from './path.mjs';
+import { orRefuse, Refusal } from './refusal.mjs';
+
+/**
+ * Node 24.2 is the first with `import.meta.main`.
+ * @param {string} version as `node --version` says it
+ */
+export function isNewEnough(version) {
+  const [major = 0, minor = 0] = version.slice(1).split('.').map(Number);
+  return major > 24 || (major === 24 && minor >= 2);
+}
+
+/** The path of the program. Throws a Refusal that says how to get it. */
+export function findNode() {
+  if (isNewEnough(process.version)) return process.execPath;
+  return onPath('node').find((node) => isNewEnough(versionOf(node))) ?? nodeOfConda();
+}
+
+/** @param {string} node */
+function versionOf(node) {
+  return spawnSync(node, ['--version'], { encoding: 'utf8' }).stdout ?? '';
+}
+
+const needed = `Node 24.2 or newer is needed, this is ${process.version}: install it from https://nodejs.org/en/download`;
+
+function nodeOfConda() {
+  const folder = join(cacheFolder(), 'node', versions.prebuilt.nodejs);
+  if (!existsSync(folder)) download(folder);
+  return join(folder, 'bin/node');
+}
+
+/** @param {string} folder */
+function download(folder) {
+  if (micromamba() === undefined) throw new Refusal(`${needed}, or install micromamba, and this command downloads it`);
+  const { nodejs } = versions.prebuilt;
+  console.error(`downloading Node ${nodejs} from conda-forge into ${folder}`);
+  const work = `${folder}.${process.pid}.tmp`;
+  try {
+    mkdirSync(work, { recursive: true });
+    const [program, ...args] = condaCommand(work, ['--relocate-prefix', folder, `nodejs=${nodejs}`]);
+    const { status, stderr, error } = spawnSync(program, args, {
+      stdio: ['ignore', 'ignore', 'pipe'],
+      encoding: 'utf8',
+    });
+    if (status !== 0) throw error ?? new Error(stderr.trim());
+    renameSync(join(work, 'made'), folder);
+  } catch (error) {
+    // Another run was faster.
+    if (existsSync(folder)) return;
+    throw new Refusal(`${error instanceof Error ? error.message : String(error)}\nThe download failed. ${needed}`);
+  } finally {
+    if (existsSync(work)) rmSync(work, { recursive: true });
+  }
+}
+
+/**
+ * Runs that Node in the foreground, and passes signals on.
+ * @param {readonly string[]} args
+ * @returns {Promise<number>} the exit code
+ */
+export function runNode(args) {
+  // The type stripping that runs our sources is stable, other things we use still warn.
+  const child = spawn(findNode(), ['--disable-warning=ExperimentalWarning', ...args], { stdio: 'inherit' });
+  process.once('exit', () => child.kill());
+  for (const signal of /** @type {const} */ (['SIGTERM', 'SIGHUP'])) process.on(signal, () => child.kill(signal));
+  // A terminal sends this one to both of us; sent twice it would look like a user who lost patience.
+  process.on('SIGINT', () => process.stdin.isTTY || child.kill('SIGINT'));
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']));
+  });
+}
+
+/**
+ * Returns if this process has a Node that is new enough, and the flags. Otherwise its program runs again with both, and this process ends.
+ * @param {readonly string[]} flags
+ */
+export async function rerunWithNewNode(flags = []) {
+  if (isNewEnough(process.version) && flags.every((flag) => process.execArgv.includes(flag))) return;
+  process.exit(await orRefuse(() => runNode([...process.execArgv, ...flags, ...process.argv.slice(1)])));
+}
