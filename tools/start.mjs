@@ -11,8 +11,9 @@ if (running < oldestNode) {
 // Imported only now, because an older Node would fail on them with words that help nobody.
 const { checkout } = await import('./build/catalog.mjs');
 const { asksForHelp, helpOf, isCommand, overview } = await import('./help.mjs');
-const { prepareMachine } = await import('./preflight/machine.mjs');
+const { checkMachine } = await import('./preflight/machine.mjs');
 const { installModules } = await import('./preflight/modules.mjs');
+const { needsOf } = await import('./preflight/needs.mjs');
 const { findNode, runNode } = await import('./preflight/node.mjs');
 const { orRefuse } = await import('./preflight/refusal.mjs');
 
@@ -25,9 +26,13 @@ if (asksForHelp(command, args)) {
   console.log(helpOf(command));
   process.exit(0);
 }
-process.exitCode = await orRefuse(() => {
+process.exitCode = await orRefuse(async () => {
+  const needs = needsOf(command, args);
+  const installDebianPackages = checkMachine(needs, command);
   findNode();
-  prepareMachine(command, args);
+  // The build takes longest, and needs no package of Debian or npm. So it runs while they are installed.
+  const building = needs.localCluster ? runNode([`${checkout}tools/build/cluster-programs.ts`]) : Promise.resolve(0);
+  installDebianPackages();
   installModules();
-  return runNode([`${checkout}tools/commands/${command}.ts`, ...args]);
+  return (await building) || runNode([`${checkout}tools/commands/${command}.ts`, ...args]);
 });

@@ -2,7 +2,8 @@
  * The local cluster itself: what the end-to-end tests take for granted of it, and that its end leaves nothing behind.
  *
  * @level core
- * @builds kubernetes, etcd-3.6, writer
+ * @builds kubernetes, coredns, etcd-3.6, writer
+ * @needs nodes
  */
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { text } from 'node:stream/consumers';

@@ -2,7 +2,7 @@
  * The contract of Store, kept by the client of Google Cloud Storage against a server with its API, with the cloud identity of a Pod.
  *
  * @level full
- * @builds stores
+ * @builds fake-gcs-server
  */
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -2,7 +2,7 @@
  * The contract of Store, kept by the client of S3 against a real server.
  *
  * @level core
- * @builds stores
+ * @builds versitygw
  */
 import type { Destination } from '../../src/crd/destination.ts';
 import { bucket, startServer, storeProgram, type StoreGround } from '../support/store-ground.ts';

@@ -58,7 +58,7 @@ export const restoreOfEachMinor: Scenario = {
 export const restoreElsewhere: Scenario = {
   name: 'restore-elsewhere',
   level: 'full',
-  builds: ['stores'],
+  builds: ['versitygw'],
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {

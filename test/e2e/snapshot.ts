@@ -33,7 +33,7 @@ export const snapshot: Scenario = {
 export const snapshotInS3: Scenario = {
   name: 'snapshot-in-s3',
   level: 'full',
-  builds: ['stores'],
+  builds: ['versitygw'],
   lane: 'calm',
   onlyLocal: true,
   run: async (trial) => {

@@ -2,7 +2,7 @@
 // a class that can't grow, without one of them being restarted with a quota ahead of its volume. No driver of the local cluster makes
 // volumes larger, so that is played here.
 import { wholeQuantity } from '../../src/values/quantity.ts';
-import { provisionerName } from '../../tools/cluster/control-plane.ts';
+import { provisionerName } from '../../tools/cluster/volumes.ts';
 import type { Claim } from '../../src/kube/objects.ts';
 import type { Stored } from '../support/e2e/api.ts';
 import { checkMembers, checkSameMembers } from '../support/e2e/check.ts';

@@ -28,8 +28,8 @@ export async function startApiserver(): Promise<Apiserver> {
   const folder = await mkdtemp(join(tmpdir(), 'apiserver-'));
   const etcd = await startLocalEtcd(program('etcd-3.6', 'etcd'), 1);
   const url = `https://127.0.0.1:${await freePort()}`;
-  const args = ['kube-apiserver', ...(await flags(folder, url, etcd.clientURLs))];
-  const child = spawn(program('kubernetes', 'kubernetes'), args, {
+  const args = await flags(folder, url, etcd.clientURLs);
+  const child = spawn(program('kubernetes', 'kube-apiserver'), args, {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   child.stderr.pipe(createWriteStream(join(folder, 'log')));

@@ -88,7 +88,7 @@ export async function startServer(command: (port: number, folder: string) => rea
 }
 
 export async function storeProgram(name: 'versitygw' | 'fake-gcs-server'): Promise<string> {
-  return (await binaries(['stores'], (line) => process.stderr.write(`${line}\n`)))('stores', name);
+  return (await binaries([name], (line) => process.stderr.write(`${line}\n`)))(name, name);
 }
 
 async function freePort(): Promise<number> {

@@ -1,6 +1,7 @@
 // On what was measured, in words that another person can compare with.
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { versions } from '../build/catalog.mjs';
+import { chosenKubernetes } from '../build/kubernetes.mjs';
 import { exec } from '../cluster/exec.ts';
 
 export interface Machine {
@@ -23,7 +24,7 @@ export async function thisMachine(): Promise<Machine> {
     date: new Date().toISOString().slice(0, 10),
     hardware: `${cores.length} cores (${model === undefined || model === 'unknown' ? process.arch : model}), ${Math.round(totalmem() / 2 ** 30)} GiB of memory`,
     software: `Linux ${release()}, Node ${process.versions.node}`,
-    cluster: `Kubernetes ${versions.kubernetes}, containerd ${containerd.replace(/^v/, '')}, etcd ${versions.etcd['3.6']}`,
+    cluster: `Kubernetes ${chosenKubernetes()}, containerd ${containerd.replace(/^v/, '')}, etcd ${versions.etcd['3.6']}`,
     load: loadavg()[0] ?? 0,
   };
 }

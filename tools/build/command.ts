@@ -25,5 +25,5 @@ export async function runAndRead(command: readonly string[], { cwd, env, onLine 
     });
   }
   const ending = await ended.promise;
-  if (ending !== 0) throw new Error(`${command.join(' ')} failed (${ending}) in ${cwd}:\n${lastLines.join('\n')}`);
+  if (ending !== 0) throw new Error(`${lastLines.join('\n')}\nended with ${ending}, in ${cwd}`);
 }

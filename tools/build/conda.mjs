@@ -8,6 +8,12 @@ export function micromamba() {
   return [...onPath('micromamba'), process.env['MAMBA_EXE'] ?? ''].find(isExecutable);
 }
 
+/** Whether builds take the programs of the channel. They were only tried on this platform. */
+export function hasPrebuilt() {
+  if (process.env['ETCD_OPERATOR_PREBUILT'] === 'false') return false;
+  return process.platform === 'linux' && process.arch === 'x64' && micromamba() !== undefined;
+}
+
 /**
  * Installs into `work`/made. Downloads stay below `work`, so nothing is left when that folder goes.
  * @param {string} work

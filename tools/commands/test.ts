@@ -1,9 +1,14 @@
-// The program behind `npm test`: check, mutants, contract tests, end-to-end tests; every stage, also after one that failed.
+// The program behind `npm test`: check, contract tests, end-to-end tests; every stage, also after one that failed.
 import { join } from 'node:path';
-import { binaries } from '../build/binaries.ts';
-import { checkout, type BuildName } from '../build/catalog.mjs';
+import { ensurePrograms } from '../build/binaries.ts';
+import { checkout } from '../build/catalog.mjs';
+import { hasPrebuilt } from '../build/conda.mjs';
+import { availableKubernetes, chosenKubernetes, minorOf } from '../build/kubernetes.mjs';
+import { kubernetesRecipe, recipeOf } from '../build/recipe.mjs';
+import { checkMachine } from '../preflight/machine.mjs';
+import { orRefuse } from '../preflight/refusal.mjs';
 import { checkSteps } from '../testing/check.ts';
-import { choose, type Choice } from '../testing/choice.ts';
+import { choose, otherKubernetes, type Choice } from '../testing/choice.ts';
 import { contractTests } from '../testing/contract.ts';
 import { runE2e } from '../testing/e2e.ts';
 import { runMutants } from '../testing/mutants.ts';
@@ -16,32 +21,45 @@ const tell = (line: string) => console.log(line);
 // The end of a parent that reads our lines must not hide how it ended.
 process.stdout.on('error', () => undefined);
 const options = understood(process.argv.slice(2));
-const total = await runSteps(steps(options, choose(options, await contractTests())), tell);
+const total = await runSteps(await orRefuse(() => prepare(options)), tell);
 if (total.passed + total.failed === 0) console.error(`no test has "${options.only}" in its file or name`);
 tell(lastLine(total));
 process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
 
-function steps(options: TestOptions, choice: Choice): Steps {
-  const { files, scenarios, builds } = choice;
-  const mutants: Step = { name: 'mutants', run: () => runMutants({}, tell) };
-  /** They wait much: for servers that start, and for answers that never come. */
-  const contract: Step = { name: 'contract', run: () => runJest(files, ['--maxWorkers=4', '--runTestsByPath']) };
-  const e2e: Step = { name: 'e2e', run: () => runE2e(options, choice, tell) };
-  if (options.only === undefined) return [...checkSteps(false), mutants, programs(builds), contract, e2e];
-  const named = ['--passWithNoTests', '--testPathPatterns', fileWith(options.only)];
-  const found: Step = { name: 'files', run: () => runJest([], named) };
-  return [...(builds.length > 0 ? [programs(builds)] : []), found, ...(scenarios.length > 0 ? [e2e] : [])];
+/** Gets what the chosen tests need, before any of them waits with a deadline. */
+async function prepare(options: TestOptions): Promise<Steps> {
+  const choice = choose(options, await contractTests());
+  const wanted = choice.ofKubernetes.length === 0 ? [] : otherKubernetes(options, chosenKubernetes());
+  const others = wanted.filter((version) => availableKubernetes(hasPrebuilt()).includes(version));
+  const recipes = [...choice.builds.map((name) => recipeOf(name)), ...others.map(kubernetesRecipe)];
+  const kubectl = options.existing !== undefined && choice.scenarios.length > 0;
+  const installDebianPackages = checkMachine({ localCluster: choice.localCluster, kubectl, recipes }, 'test');
+  installDebianPackages();
+  await ensurePrograms(recipes, tell);
+  for (const version of wanted.filter((one) => !others.includes(one)))
+    tell(`not run: contract tests with Kubernetes ${version} (it comes from micromamba, on Linux with x86-64)`);
+  return steps(options, choice, others);
 }
 
-/** Built before a test waits for one of them with a deadline. */
-function programs(builds: readonly BuildName[]): Step {
-  return {
-    name: 'programs',
-    async run() {
-      await binaries(builds, tell);
-      return { passed: 1, failed: 0, words: '' };
-    },
-  };
+function steps(options: TestOptions, choice: Choice, others: readonly string[]): Steps {
+  const { only, all } = options;
+  const rest: readonly Step[] = [
+    ...others.map((version) =>
+      contract(`on ${minorOf(version)}`, choice.ofKubernetes, { ETCD_OPERATOR_KUBERNETES: version }),
+    ),
+    ...(choice.scenarios.length > 0 ? [{ name: 'e2e', run: () => runE2e(options, choice, tell) }] : []),
+  ];
+  if (only !== undefined) {
+    const named = ['--passWithNoTests', '--testPathPatterns', fileWith(only)];
+    return [{ name: 'files', run: () => runJest([], named) }, ...rest];
+  }
+  const mutants: Step = { name: 'mutants', run: () => runMutants({}, tell) };
+  return [...checkSteps(false), ...(all === true ? [mutants] : []), contract('contract', choice.files), ...rest];
+}
+
+/** They wait much: for servers that start, and for answers that never come. */
+function contract(name: string, files: readonly string[], env: NodeJS.ProcessEnv = {}): Step {
+  return { name, run: () => runJest(files, ['--maxWorkers=4', '--runTestsByPath'], env) };
 }
 
 /** Of the whole path, of which the part before the checkout is nobody's choice. */

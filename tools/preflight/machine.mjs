@@ -5,25 +5,27 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, statfsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { cacheFolder, checkout, isBuilt } from '../build/catalog.mjs';
+import { cacheFolder, checkout } from '../build/catalog.mjs';
+import { buildFolder } from '../build/recipe.mjs';
 import { installPackages } from './apt.mjs';
 import { modulesInstalled } from './modules.mjs';
-import { debianPackages, diskNeeds, needsOf, problems } from './needs.mjs';
+import { debianPackages, diskNeeds, problems } from './needs.mjs';
 import { onPath } from './path.mjs';
 import { Refusal } from './refusal.mjs';
 
 /**
- * Makes the machine ready for a command.
+ * Changes nothing on the machine. Returns the step that installs the missing Debian packages.
+ * @param {import('./needs.mjs').Needs} needs
  * @param {import('../help.mjs').Command} command
- * @param {readonly string[]} args
  */
-export function prepareMachine(command, args) {
-  const needs = needsOf(command, args);
+export function checkMachine(needs, command) {
   completePath();
   const machine = lookAt(needs);
   const found = problems(needs, machine, command);
   if (found.length > 0) throw new Refusal(found.join('\n'));
-  if (needs.localCluster && machine.missingPackages.length > 0) installPackages(machine.missingPackages, isThere);
+  return () => {
+    if (needs.localCluster && machine.missingPackages.length > 0) installPackages(machine.missingPackages, isThere);
+  };
 }
 
 /** sudo drops /usr/local/go/bin from the PATH, and sbin is missing from that of many users. */
@@ -38,8 +40,8 @@ function completePath() {
  */
 function lookAt(needs) {
   const [goVersion, goCache, goModules] = askGo();
-  const missing = needs.builds.filter((name) => goVersion === undefined || !isBuilt(name, goVersion));
-  const disk = diskNeeds(missing, modulesInstalled());
+  const missing = needs.recipes.filter((recipe) => !existsSync(buildFolder(recipe, goVersion ?? '')));
+  const disk = diskNeeds({ ...needs, recipes: missing }, modulesInstalled());
   return {
     platform: process.platform,
     root: process.getuid?.() === 0,

@@ -1,40 +1,37 @@
 // @ts-check
 // What a command needs of the machine, and what of that is not there: pure, so that every answer is tested.
 // Looking at the machine and changing it is machine.mjs.
-import { buildNames, catalog, clusterBuilds, coreBuilds, versions } from '../build/catalog.mjs';
+import { clusterBuilds, versions } from '../build/catalog.mjs';
+import { needsGo, recipeOf } from '../build/recipe.mjs';
 
-/** @typedef {import('../build/catalog.mjs').BuildName} BuildName */
+/** @typedef {import('../build/recipe.mjs').Recipe} Recipe */
 /** @typedef {import('../help.mjs').Command} Command */
 
 /**
  * @typedef {object} Needs
  * @property {boolean} localCluster root on Linux, and the Debian packages of the nodes
  * @property {boolean} kubectl the user's own, for the user's own cluster
- * @property {readonly BuildName[]} builds what is built with Go
+ * @property {readonly Recipe[]} recipes the programs that are downloaded or built
  */
 
 /**
- * For chosen tests these are all builds: which of them a run needs is known only when its packages are installed.
+ * What is known before the npm packages are installed. `npm test` asks for more when it has chosen its tests.
  * Commands about a running local cluster need nothing, not even disk: `down` must work on a full one.
  * @param {Command} command
  * @param {readonly string[]} args
  * @returns {Needs}
  */
 export function needsOf(command, args) {
-  if (needNothing.includes(command) || (command === 'bench' && measuresNoCluster(args)))
-    return { localCluster: false, kubectl: false, builds: [] };
-  if (command === 'cluster') {
-    const up = clusterVerb(args) === 'up';
-    return { localCluster: up, kubectl: false, builds: up ? clusterBuilds : [] };
-  }
-  const existing = args.includes('--existing');
-  if (command === 'demo') return { localCluster: !existing, kubectl: existing, builds: existing ? [] : clusterBuilds };
-  const isAny = command === 'test' && args.some((arg) => /^--(all|only)/.test(arg));
-  return { localCluster: !existing, kubectl: existing, builds: isAny ? buildNames : coreBuilds };
+  const nothing = { localCluster: false, kubectl: false, recipes: [] };
+  if (command === 'demo' && args.includes('--existing')) return { ...nothing, kubectl: true };
+  const startsCluster =
+    command === 'demo' ||
+    (command === 'cluster' && clusterVerb(args) === 'up') ||
+    (command === 'bench' && !measuresNoCluster(args));
+  return startsCluster
+    ? { ...nothing, localCluster: true, recipes: clusterBuilds.map((name) => recipeOf(name)) }
+    : nothing;
 }
-
-/** @type {readonly Command[]} */
-const needNothing = ['check', 'mutants', 'explain', 'operator', 'plugin', 'release', 'docs'];
 
 /**
  * `--only planner`, and nothing else: it is pure arithmetic.
@@ -80,7 +77,7 @@ export const debianPackages = [
   },
   { name: 'mount', programs: ['mount', 'umount'], why: 'mounts the folders of a run' },
   { name: 'openssl', programs: ['openssl'], why: "signs the cluster's certificates" },
-  { name: 'busybox-static', programs: ['busybox'], why: 'makes the folders of volumes' },
+  { name: 'busybox-static', programs: ['busybox'], why: 'holds the namespaces of each Pod' },
   {
     name: 'ca-certificates',
     programs: ['/etc/ssl/certs/ca-certificates.crt'],
@@ -117,11 +114,10 @@ export const debianPackages = [
  * @returns {string[]}
  */
 export function problems(needs, machine, command) {
-  const building = needs.builds.length > 0;
   return [
-    ...(building ? diskProblems(machine.places) : []),
+    ...(needs.recipes.length > 0 ? diskProblems(machine.places) : []),
     ...(needs.localCluster ? localClusterProblems(machine, command) : []),
-    ...(building ? goProblems(machine.goVersion) : []),
+    ...(needs.recipes.some(needsGo) ? goProblems(machine.goVersion) : []),
     ...(needs.kubectl && !machine.kubectl ? [kubectlProblem()] : []),
   ];
 }
@@ -132,13 +128,17 @@ const nodeModulesGB = 0.5;
 
 /**
  * How much will be written where.
- * @param {readonly BuildName[]} missing
+ * @param {Needs} missing with the recipes that are not in the cache
  * @param {boolean} modulesInstalled
  * @returns {{ cache: number, goCaches: number, checkout: number }}
  */
-export function diskNeeds(missing, modulesInstalled) {
-  const goCaches = missing.reduce((sum, name) => sum + catalog[name].diskGB, 0);
-  return { cache: runningGB, goCaches, checkout: modulesInstalled ? 0 : nodeModulesGB };
+export function diskNeeds({ recipes, localCluster }, modulesInstalled) {
+  const sum = (/** @type {readonly Recipe[]} */ some) => some.reduce((sum, { diskGB }) => sum + diskGB, 0);
+  return {
+    cache: sum(recipes.filter((recipe) => !needsGo(recipe))) + (localCluster ? runningGB : 0),
+    goCaches: sum(recipes.filter(needsGo)),
+    checkout: modulesInstalled ? 0 : nodeModulesGB,
+  };
 }
 
 /**

@@ -1,7 +1,8 @@
-// Which tests a run takes, and which programs have to be built for them. Pure.
+// Which tests a run takes, and what they need of the machine.
 import { scenarios } from '../../test/e2e/scenarios.ts';
 import type { Level, Scenario } from '../../test/support/e2e/scenario.ts';
 import { buildNames, clusterBuilds, type BuildName } from '../build/catalog.mjs';
+import { kubernetesVersions } from '../build/kubernetes.mjs';
 import type { ContractTest } from './contract.ts';
 import type { TestOptions } from './options.ts';
 
@@ -12,6 +13,9 @@ export interface Choice {
   /** Scenarios that need the nodes of a local cluster, where the cluster is another one. */
   readonly notRun: readonly Scenario[];
   readonly builds: readonly BuildName[];
+  readonly localCluster: boolean;
+  /** The contract tests that run with other versions of Kubernetes as well. */
+  readonly ofKubernetes: readonly string[];
 }
 
 /** A name finds tests of any level. */
@@ -31,5 +35,15 @@ export function choose({ only, all, existing }: TestOptions, tests: readonly Con
     scenarios: chosen,
     notRun,
     builds: buildNames.filter((name) => needed.has(name)),
+    localCluster: contract.some(({ nodes }) => nodes) || (existing === undefined && chosen.length > 0),
+    ofKubernetes: contract
+      .filter(({ level, builds }) => level === 'core' && builds.includes('kubernetes'))
+      .map(({ file }) => file),
   };
+}
+
+/** The versions of Kubernetes for contract tests, besides the one that runs all tests: the oldest, all with `--all`, none for a name alone. */
+export function otherKubernetes({ only, all }: TestOptions, chosen: string): readonly string[] {
+  const wanted = all === true ? kubernetesVersions : kubernetesVersions.slice(0, only === undefined ? 1 : 0);
+  return wanted.filter((version) => version !== chosen);
 }

@@ -9,6 +9,8 @@ export interface ContractTest {
   readonly file: string;
   readonly level: Level;
   readonly builds: readonly BuildName[];
+  /** It starts a local cluster, so it needs root. */
+  readonly nodes?: boolean;
 }
 
 const folder = 'test/contract';
@@ -23,13 +25,17 @@ export async function contractTests(): Promise<readonly ContractTest[]> {
   );
 }
 
-/** Reads `@level core` and `@builds etcd-3.6, helm`. Throws where the level is missing, or a build is unknown. */
-export function needsIn(source: string, file: string): Pick<ContractTest, 'level' | 'builds'> {
+/** Reads `@level core`, `@builds etcd-3.6, helm` and `@needs nodes`. Throws where the level is missing, or a build is unknown. */
+export function needsIn(source: string, file: string): Omit<ContractTest, 'file'> {
   const comment = /^\/\*\*[^]*?\*\//.exec(source)?.[0] ?? '';
   const level = /^ \* @level (core|full)$/m.exec(comment)?.[1];
   const names = /^ \* @builds (.+)$/m.exec(comment)?.[1]?.split(', ') ?? [];
   const unknown = names.filter((name) => !buildNames.some((known) => known === name));
   if (level === undefined) throw new Error(`${file}: its first comment needs a line "@level core" or "@level full"`);
   if (unknown.length > 0) throw new Error(`${file}: there is no build ${unknown.join(', ')}`);
-  return { level: level === 'core' ? 'core' : 'full', builds: buildNames.filter((name) => names.includes(name)) };
+  return {
+    level: level === 'core' ? 'core' : 'full',
+    builds: buildNames.filter((name) => names.includes(name)),
+    nodes: /^ \* @needs nodes$/m.test(comment),
+  };
 }

@@ -24,8 +24,12 @@ export async function runProgram(script: string, args: readonly string[], advice
 }
 
 /** Runs the tests in files whose path matches; Jest's own lines are shown while it runs. */
-export async function runJest(patterns: readonly string[], options: readonly string[] = []): Promise<StepResult> {
-  const { code, result } = await jest([...options, ...patterns]);
+export async function runJest(
+  patterns: readonly string[],
+  options: readonly string[] = [],
+  env: NodeJS.ProcessEnv = {},
+): Promise<StepResult> {
+  const { code, result } = await jest([...options, ...patterns], env);
   if (result === undefined) return { passed: 0, failed: 1, words: `Jest ended with ${code} and told no results` };
   return { ...countOfJest(result), words: namesOfJest(result).join('\n') };
 }
@@ -33,10 +37,10 @@ export async function runJest(patterns: readonly string[], options: readonly str
 const quiet = '--disable-warning=ExperimentalWarning';
 
 /** Starts Jest with ES modules, in the Node that runs us. */
-export const startJest = (args: readonly string[], stdio: StdioOptions): ChildProcess =>
+export const startJest = (args: readonly string[], stdio: StdioOptions, env: NodeJS.ProcessEnv = {}): ChildProcess =>
   spawn(process.execPath, [quiet, '--experimental-vm-modules', jestProgram, ...args], {
     cwd: checkout,
-    env: { ...process.env, NODE_OPTIONS: quiet },
+    env: { ...process.env, ...env, NODE_OPTIONS: quiet },
     stdio,
     // Only a test that hangs takes so long.
     timeout: 3_600_000,
@@ -44,11 +48,11 @@ export const startJest = (args: readonly string[], stdio: StdioOptions): ChildPr
 
 const jestProgram = join(checkout, 'node_modules/jest/bin/jest.js');
 
-async function jest(args: readonly string[]) {
+async function jest(args: readonly string[], env: NodeJS.ProcessEnv) {
   const folder = await mkdtemp(join(tmpdir(), 'jest-'));
   const results = join(folder, 'results.json');
   // Jest tells people on standard error; what it would say on the other is in the file.
-  const child = startJest(['--json', `--outputFile=${results}`, ...args], ['ignore', 'ignore', 'inherit']);
+  const child = startJest(['--json', `--outputFile=${results}`, ...args], ['ignore', 'ignore', 'inherit'], env);
   const [code]: unknown[] = await once(child, 'close');
   try {
     const result: JestResult = JSON.parse(await readFile(results, 'utf8'));

@@ -11,9 +11,9 @@ test('each line is handed on', async () => {
   expect(lines).toEqual(['one', 'two']);
 });
 
-test('a failure says what, how, where and the last words', async () => {
+test('a failure says how, where and the last words', async () => {
   await expect(run(['sh', '-c', 'echo "main.go:3: no such thing" >&2; exit 3'])).rejects.toThrow(
-    / failed \(3\) in \/:\nmain\.go:3: no such thing$/,
+    /^main\.go:3: no such thing\nended with 3, in \/$/,
   );
 });
 

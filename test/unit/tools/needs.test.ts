@@ -1,6 +1,7 @@
 // What the first command asks of a machine, and what it says when that is not there.
 import { describe, expect, test } from '@jest/globals';
-import { buildNames, clusterBuilds, coreBuilds } from '../../../tools/build/catalog.mjs';
+import { clusterBuilds } from '../../../tools/build/catalog.mjs';
+import { recipeOf } from '../../../tools/build/recipe.mjs';
 import type { Command } from '../../../tools/help.mjs';
 import {
   clusterVerb,
@@ -11,12 +12,9 @@ import {
   type Machine,
 } from '../../../tools/preflight/needs.mjs';
 
-const everything = { localCluster: true, kubectl: false, builds: buildNames };
-const core = { ...everything, builds: coreBuilds };
-const cluster = { localCluster: true, kubectl: false, builds: clusterBuilds };
-const nothing = { localCluster: false, kubectl: false, builds: [] };
-const kubectlOnly = { localCluster: false, kubectl: true, builds: [] };
-const contractServers = { localCluster: false, kubectl: true, builds: coreBuilds };
+const cluster = { localCluster: true, kubectl: false, recipes: clusterBuilds.map((name) => recipeOf(name)) };
+const nothing = { localCluster: false, kubectl: false, recipes: [] };
+const kubectlOnly = { ...nothing, kubectl: true };
 
 describe('a command needs', () => {
   test.each<[Command, string, object]>([
@@ -27,17 +25,14 @@ describe('a command needs', () => {
     ['plugin', '--out dist', nothing],
     ['release', '--push registry.example.com', nothing],
     ['docs', '', nothing],
-    ['test', '', core],
-    ['test', '--all', everything],
-    ['test', '--only scale', everything],
-    ['test', '--existing --operator-image x', contractServers],
+    ['test', '--only planner', nothing],
     ['demo', '--keep', cluster],
     ['demo', '--existing', kubectlOnly],
-    ['bench', '', core],
+    ['bench', '', cluster],
     ['bench', '--only planner', nothing],
     ['bench', '--only=planner', nothing],
-    ['bench', '--only planner,idle', core],
-    ['bench', '--only planner --only idle', core],
+    ['bench', '--only planner,idle', cluster],
+    ['bench', '--only planner --only idle', cluster],
     ['cluster', 'up', cluster],
     ['cluster', '--name two up', cluster],
     ['cluster', '--name up down', nothing],
@@ -106,13 +101,19 @@ describe('a machine', () => {
     expect(found.map((sentence) => sentence.slice(0, 12))).toEqual(['not enough f', 'the local cl', 'Go 1.26.0 or']);
   });
 
-  test('needs only kubectl against a cluster of the user, and Go for the servers of the contract tests', () => {
+  test('needs only kubectl against a cluster of the user', () => {
     const bare = { ...good, platform: 'darwin' as const, root: false, apt: false, missingPackages: containerd };
     const found = (command: Command, change: Partial<Machine>) =>
       problems(needsOf(command, ['--existing']), { ...bare, ...change }, command);
     expect(found('demo', { goVersion: undefined })).toEqual([]);
     expect(found('demo', { kubectl: false })).toEqual([expect.stringMatching(/^kubectl is needed .*: `curl .*`$/)]);
-    expect(found('test', { goVersion: undefined })).toEqual([expect.stringMatching(/^Go 1\.26\.0 or newer /)]);
+  });
+
+  test('needs Go only for programs that are not downloaded', () => {
+    const found = (prebuilt: boolean) =>
+      problems({ ...nothing, recipes: [recipeOf('helm', prebuilt)] }, { ...good, goVersion: undefined }, 'test');
+    expect(found(true)).toEqual([]);
+    expect(found(false)).toEqual([expect.stringMatching(/^Go 1\.26\.0 or newer /)]);
   });
 
   test('with a full disk and nothing else can still end its cluster', () => {
@@ -131,11 +132,9 @@ describe('disk', () => {
     expect(demo({ places: [place('/root/.cache', 9, 6), place('/root/go', 9, 6, 2)] })).toEqual([]);
   });
 
-  test('is about 6 GB for a cold demo, 10 GB for cold tests, 13 GB for all of them, and 2 GB when all is built', () => {
-    const total = (needs: object) => Object.values(needs).reduce((sum: number, part: number) => sum + part, 0);
-    expect(total(diskNeeds(clusterBuilds, false))).toBeCloseTo(6.4, 5);
-    expect(total(diskNeeds(coreBuilds, false))).toBeCloseTo(9.8, 5);
-    expect(total(diskNeeds(buildNames, false))).toBeCloseTo(13, 5);
-    expect(total(diskNeeds([], true))).toBe(2);
+  test('is asked for where it is written, and only for what is missing', () => {
+    const recipes = [recipeOf('helm', true), recipeOf('etcd-3.6')];
+    expect(diskNeeds({ ...cluster, recipes }, false)).toEqual({ cache: 2.2, goCaches: 0.5, checkout: 0.5 });
+    expect(diskNeeds(nothing, true)).toEqual({ cache: 0, goCaches: 0, checkout: 0 });
   });
 });

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { operatorVersion } from '../../../src/version.ts';
-import { buildKey, buildNames, catalog, versions, type BuildName } from '../../../tools/build/catalog.mjs';
+import { buildNames, catalog, versions, type BuildName } from '../../../tools/build/catalog.mjs';
+import { buildKey } from '../../../tools/build/recipe.mjs';
 
 const modules: [BuildName, string, string][] = [
   ['kubernetes', 'k8s.io/kubernetes', `v${versions.kubernetes}`],
@@ -28,14 +29,6 @@ describe('the Go modules of tools/', () => {
     const wrong = [...staging].filter(([, , version]) => version !== wanted).map(([line]) => line);
     expect(wrong).toEqual([]);
   });
-
-  // Each of them takes seconds to compile.
-  test.each(['google.golang.org/grpc', 'golang.org/x/net', 'go.etcd.io/etcd/client/v3', 'go.opentelemetry.io/otel'])(
-    'Kubernetes and etcd 3.6 share %s, so that a cold build compiles it once',
-    (module) => {
-      expect(required('kubernetes')[module]).toBe(required('etcd-3.6')[module]);
-    },
-  );
 
   test('each module asks for the Go that the first command checks for', () => {
     const asked = buildNames

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
 
 import { addonManifests } from '../../../../tools/cluster/addons.ts';
-import { provisionerName } from '../../../../tools/cluster/control-plane.ts';
+import { provisionerName } from '../../../../tools/cluster/volumes.ts';
 import { dnsAddress, nodes } from '../../../../tools/cluster/layout.ts';
 
 const images = { coredns: 'r/coredns:1' };

@@ -8,7 +8,7 @@ import { settingsFor } from '../../../../tools/cluster/settings.ts';
 const context = {
   run: 'one',
   settings: settingsFor({ cgroup: 'v1', sysResource: false }),
-  programs: { kubernetes: '/cache/kubernetes', etcd: '/cache/etcd' },
+  programs: { kubernetes: '/cache/kubernetes', kubernetesMinor: 34, etcd: '/cache/etcd' },
   pauseImage: 'local/pause:1',
 };
 

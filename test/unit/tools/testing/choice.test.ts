@@ -1,7 +1,7 @@
 // Which tests a run takes, and which programs are built for them.
 import { describe, expect, test } from '@jest/globals';
-import { coreBuilds } from '../../../../tools/build/catalog.mjs';
-import { choose } from '../../../../tools/testing/choice.ts';
+import { chosenKubernetes, minorOf } from '../../../../tools/build/kubernetes.mjs';
+import { choose, otherKubernetes } from '../../../../tools/testing/choice.ts';
 import { contractTests, needsIn, type ContractTest } from '../../../../tools/testing/contract.ts';
 import { scenarios } from '../../../e2e/scenarios.ts';
 
@@ -19,8 +19,22 @@ describe('npm test', () => {
     expect(chosen).toEqual(scenarios.filter(({ level }) => level === 'core'));
   });
 
-  test('builds what the preflight expects', async () => {
-    expect(choose({}, await contractTests()).builds).toEqual(coreBuilds);
+  test.each([
+    ['a unit test', 'planner', false],
+    ['a test with an API server', 'crd-changes', false],
+    ['the test of the local cluster', 'local-cluster', true],
+    ['a scenario', 'create-3-7', true],
+  ])('asks for root only if nodes run: %s', async (_, only, localCluster) => {
+    expect(choose({ only }, await contractTests())).toMatchObject({ localCluster });
+  });
+
+  test.each<[object, string[]]>([
+    [{}, ['1.30']],
+    [{ only: 'crd' }, []],
+    [{ all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
+    [{ only: 'crd', all: true }, ['1.30', '1.31', '1.32', '1.33', '1.36']],
+  ])('with %j repeats contract tests on Kubernetes %j', (options, minors) => {
+    expect(otherKubernetes(options, chosenKubernetes('', true)).map(minorOf)).toEqual(minors);
   });
 
   test('takes everything with --all', () => {
@@ -79,7 +93,7 @@ describe('a contract test', () => {
   test('says in its first comment which level it has and what it needs', async () => {
     expect((await contractTests()).length).toBeGreaterThan(0);
     const comment = '/**\n * Words.\n *\n * @level full\n * @builds helm, etcd-3.6\n */\n';
-    expect(needsIn(comment, 'a.test.ts')).toEqual({ level: 'full', builds: ['etcd-3.6', 'helm'] });
+    expect(needsIn(comment, 'a.test.ts')).toEqual({ level: 'full', builds: ['etcd-3.6', 'helm'], nodes: false });
   });
 
   test.each([
