@@ -1,11 +1,12 @@
-// The built kubectl plugin, as a user runs it: it asks about a cluster with TLS, and its report has no secret.
+// The kubectl plugin, as a user runs it: it asks about a cluster with TLS, and its report has no secret.
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { secrets } from '../../src/kube/objects.ts';
-import { buildPlugin, ownPlatform } from '../../tools/build/plugin.ts';
+import { checkout } from '../../tools/build/catalog.mjs';
+import { buildPlugin, ownPlatform, writeScript } from '../../tools/build/plugin.ts';
 import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
 import { promise } from '../support/e2e/failures.ts';
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
@@ -16,33 +17,46 @@ export const plugin: Scenario = {
   name: 'plugin',
   level: 'core',
   lane: 'calm',
-  run: async (trial) => {
-    const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
-    trial.atEnd(() => rm(folder, { recursive: true }));
-    const spec = { size: 3, tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } } } as const;
-    await applyCluster(trial, 'etcd', spec);
-    await buildPlugin(ownPlatform(), folder);
-    const etcdc = pluginIn(trial, folder);
-    await settled(trial, 'etcd');
-
-    says(await etcdc('status', 'etcd'), 'WORKS, can lose 1 more member', 'Nothing to do.');
-    says(await etcdc('ctl', 'etcd', '--', 'put', '/customers/alice', 'likes-tea'), 'OK');
-    says(await etcdc('logs', 'etcd', '--tail=-1'), '* info', 'ready to serve client requests');
-    says(await etcdc('explain', 'etcd'), 'Rules, in order', 'Settled');
-    await plans(trial, etcdc, folder);
-    says(await etcdc('pause', 'etcd'), 'is paused');
-    await trial.kubectl([
-      'wait',
-      `--namespace=${trial.namespace}`,
-      'etcdclusters.etcdoperator.dev/etcd',
-      '--for=jsonpath={.status.phase}=Paused',
-      '--timeout=5m',
-    ]);
-    says(await etcdc('status', 'etcd'), 'the operator changes nothing and repairs nothing');
-    says(await etcdc('resume', 'etcd'), 'is no longer paused');
-    await reports(trial, etcdc, folder);
-  },
+  run: (trial) => usePlugin(trial, fromSources),
 };
+
+/** The file of a release, with Node inside. */
+export const releasedPlugin: Scenario = {
+  name: 'plugin-released',
+  level: 'full',
+  lane: 'calm',
+  run: (trial) => usePlugin(trial, (folder) => buildPlugin(ownPlatform(), folder)),
+};
+
+const fromSources = (folder: string) =>
+  writeScript(join(folder, 'kubectl-etcdc'), `exec "${process.execPath}" "${checkout}src/plugin/main.ts" "$@"`);
+
+async function usePlugin(trial: Trial, install: (folder: string) => Promise<void>): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), 'etcdc-'));
+  trial.atEnd(() => rm(folder, { recursive: true }));
+  const spec = { size: 3, tls: { client: { mode: 'Require' }, peer: { mode: 'Require' } } } as const;
+  await applyCluster(trial, 'etcd', spec);
+  await install(folder);
+  const etcdc = pluginIn(trial, folder);
+  await settled(trial, 'etcd');
+
+  says(await etcdc('status', 'etcd'), 'WORKS, can lose 1 more member', 'Nothing to do.');
+  says(await etcdc('ctl', 'etcd', '--', 'put', '/customers/alice', 'likes-tea'), 'OK');
+  says(await etcdc('logs', 'etcd', '--tail=-1'), '* info', 'ready to serve client requests');
+  says(await etcdc('explain', 'etcd'), 'Rules, in order', 'Settled');
+  await plans(trial, etcdc, folder);
+  says(await etcdc('pause', 'etcd'), 'is paused');
+  await trial.kubectl([
+    'wait',
+    `--namespace=${trial.namespace}`,
+    'etcdclusters.etcdoperator.dev/etcd',
+    '--for=jsonpath={.status.phase}=Paused',
+    '--timeout=5m',
+  ]);
+  says(await etcdc('status', 'etcd'), 'the operator changes nothing and repairs nothing');
+  says(await etcdc('resume', 'etcd'), 'is no longer paused');
+  await reports(trial, etcdc, folder);
+}
 
 /** kubectl is in the PATH of every user of a plugin. */
 const pluginIn = ({ kubeconfig, local, namespace }: Trial, folder: string): Plugin => {

@@ -24,7 +24,7 @@ import { operatorSettings } from './operator-settings.ts';
 import { operatorUpgrade } from './operator-upgrade.ts';
 import { orphaned } from './orphaned.ts';
 import { paused } from './paused.ts';
-import { plugin } from './plugin.ts';
+import { plugin, releasedPlugin } from './plugin.ts';
 import { policies } from './policies.ts';
 import { quickstart, releaseFiles } from './quickstart.ts';
 import { quorumLost, quorumLostAmidUpgrade, quorumLostWithUsers } from './quorum-lost.ts';
@@ -103,6 +103,7 @@ export const scenarios: readonly Scenario[] = [
   v2Keys,
   sideBySide,
   plugin,
+  releasedPlugin,
   quickstart,
   monitoring,
   paused,

@@ -142,7 +142,7 @@ async function besideNode(folder: string, node: string, code: Uint8Array): Promi
   await writeScript(join(folder, 'kubectl-etcdc'), lines.join('\n'));
 }
 
-const writeScript = (path: string, text: string): Promise<void> =>
+export const writeScript = (path: string, text: string): Promise<void> =>
   writeFile(path, `#!/bin/sh\n${text}\n`, { mode: 0o755 });
 
 const run = promisify(execFile);
