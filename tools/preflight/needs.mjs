@@ -171,7 +171,10 @@ function localClusterProblems({ platform, root, apt, missingPackages }, command)
       command === 'cluster' ? '' : `, or run \`npm run ${command} -- --existing\` against a cluster of yours`;
     return [`the local cluster needs Linux, this is ${platform}: use a Linux machine${other}`];
   }
-  if (!root) return [`the local cluster needs root, for namespaces and mounts: run \`sudo npm run ${command}\``];
+  if (!root)
+    return [
+      `the local cluster needs root, for namespaces and mounts: put \`sudo env "PATH=$PATH"\` before the command`,
+    ];
   if (missingPackages.length === 0 || apt) return [];
   const programs = missingPackages.flatMap((one) => one.programs).join(', ');
   const names = missingPackages.map(({ name }) => name).join(' ');

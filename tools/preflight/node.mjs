@@ -13,14 +13,14 @@ import { orRefuse, Refusal } from './refusal.mjs';
  * Node 24.2 is the first with `import.meta.main`.
  * @param {string} version as `node --version` says it
  */
-export function isNewEnough(version) {
+function isNewEnough(version) {
   const [major = 0, minor = 0] = version.slice(1).split('.').map(Number);
   return major > 24 || (major === 24 && minor >= 2);
 }
 
 /** The path of the program. Throws a Refusal that says how to get it. */
-export function findNode() {
-  if (isNewEnough(process.version)) return process.execPath;
+export function findNode(running = process.version) {
+  if (isNewEnough(running)) return process.execPath;
   return onPath('node').find((node) => isNewEnough(versionOf(node))) ?? nodeOfConda();
 }
 
