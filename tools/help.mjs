@@ -5,10 +5,10 @@
 
 /** For every command that can start the local cluster. */
 const localClusterNeeds = `Needs
-  Linux, root, Node 24 with npm, Go 1.26 or newer. The first run installs missing
-  Debian packages, and builds what it needs: Kubernetes and one version of etcd take about six
-  minutes on two free cores, and 6 GB of disk. Later runs use them again. They are in
-  ~/.cache/etcd-operator; ETCD_OPERATOR_CACHE names another folder.`;
+  Linux, root, Node 24 with npm, Go 1.26 or newer. The first run installs missing Debian packages,
+  and builds etcd. With micromamba it downloads Kubernetes, without it Go builds Kubernetes too.
+  Later runs use the programs again. They are in ~/.cache/etcd-operator; ETCD_OPERATOR_CACHE names
+  another folder. docs/testing.md has the times, and more settings.`;
 
 const existingNeeds = `  With --existing only Node with npm, and kubectl`;
 
@@ -39,18 +39,18 @@ Examples
   npm run check -- --write`,
   },
   test: {
-    summary: 'everything: check, mutants, contract tests with real servers, end-to-end tests on a local cluster',
+    summary: 'what CI runs: check, contract tests with real servers, end-to-end tests on a local cluster',
     text: `Usage: npm test [-- OPTIONS]
 
-Runs \`npm run check\` and \`npm run mutants\`. The contract tests follow, with real etcd and a real
-kube-apiserver. Last are the end-to-end tests, on a local three-node Kubernetes.
-Contract and end-to-end tests have a level: core (one or two for each capability) or full.
-The command builds only the programs that the chosen tests need.
+Runs \`npm run check\`. The contract tests follow, with real etcd and a real kube-apiserver, also
+of the oldest version. Last are the end-to-end tests, on a local three-node Kubernetes.
+Contract and end-to-end tests have a level: core (one for each capability) or full.
+The command asks for and builds only what the chosen tests need.
 After a failure, test/e2e/diagnostics/ has observations, Events and logs.
 With --existing, the command skips tests that need the nodes themselves, and lists them.
 
 Options
-  --all               also the tests of the level full
+  --all               also the level full, the mutants, and the other versions of Kubernetes
   --only NAME         only tests whose file or name contains NAME, of any level
 ${existing}
 

@@ -48,7 +48,7 @@ export const tryNext = [
   ...indented(
     aligned([
       ['npm run demo -- --keep', 'the same, left running, with commands to go on'],
-      ['npm run cluster -- up', 'a local Kubernetes alone; the README goes on from there'],
+      ['npm run cluster -- up', 'a local Kubernetes alone; its --help goes on from there'],
       ['npm test', 'what has to hold, proven'],
     ]),
   ),

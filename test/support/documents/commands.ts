@@ -56,7 +56,7 @@ const ofOthers =
   /^kubectl (?:-n argocd|get prometheuses|-n \S+ label servicemonitor|apply --server-side -k manifests\/monitoring)/;
 
 export function placeOf({ text }: Command): Place {
-  if (/^(npm|kubectl etcdc) /.test(text)) return 'help';
+  if (/^(npm (run|test)|kubectl etcdc)\b/.test(text)) return 'help';
   const verb = /^(?:\w+=\$\()?kubectl (?:-n \S+ )?(\S+)/.exec(text)?.[1];
   if (verb === undefined || ofOthers.test(text)) return 'elsewhere';
   return /^(exec|port-forward|rollout)$/.test(verb) || text.includes(' dist/') ? 'cluster' : 'api';
@@ -65,13 +65,15 @@ export function placeOf({ text }: Command): Place {
 /** No test runs commands that start like this, for this reason. */
 export const notRun: Readonly<Record<string, string>> = {
   'helm ': 'test/contract/chart-install.test.ts installs, upgrades and uninstalls the chart from a folder',
+  'npm ci': 'the first command of each fresh clone runs it',
+  'npx jest ': 'runs a test itself',
   'kind ': 'needs Docker',
   'minikube ': 'needs Docker',
   'ctr ': 'the local cluster imports the same archive with the same program',
   'skopeo ': 'test/contract/release.test.ts reads such a folder',
   'cosign ': 'needs a published release',
   'gh ': 'needs a published release',
-  'tar ': 'the scenario `plugin` runs the built plugin',
+  'tar ': 'the scenario `plugin-released` runs the built plugin',
   'curl ': 'the scenario `plugin` asks the same page of the operator',
   'kubectl -n etcd-operator-system port-forward ': 'runs until the user ends it. The scenario `plugin` does the same',
   'kubectl -n argocd ': 'needs Argo CD. test/contract/argo-cd.test.ts runs the same check',

@@ -11,7 +11,7 @@ import type { Api } from './api.ts';
 export type Lane = 'calm' | 'operator' | 'nodes';
 
 /**
- * core: one or two for each capability; every run takes them.
+ * core: one for each capability; every run takes them.
  * full: all others; `npm test -- --all` takes them, and `--only` with their name.
  */
 export type Level = 'core' | 'full';

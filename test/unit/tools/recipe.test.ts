@@ -1,0 +1,43 @@
+// Where the programs of a machine come from, and which Kubernetes runs.
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from '@jest/globals';
+import { versions } from '../../../tools/build/catalog.mjs';
+import { chosenKubernetes, kubernetesVersions, minorOf } from '../../../tools/build/kubernetes.mjs';
+import { buildFolder, kubernetesRecipe, needsGo, recipeOf } from '../../../tools/build/recipe.mjs';
+
+describe('the Kubernetes that runs', () => {
+  test.each([
+    ['is the newest download with micromamba', '', true, '1.34.3'],
+    ['is that of the Go modules without it', '', false, versions.kubernetes],
+    ['can be named by its minor', '1.30', true, '1.30.3'],
+    ['can be named as kubectl prints it', 'v1.31.4', true, '1.31.4'],
+    ['can be that of the Go modules, with micromamba too', versions.kubernetes, true, versions.kubernetes],
+  ])('%s', (_, wish, prebuilt, version) => {
+    expect(chosenKubernetes(wish, prebuilt)).toBe(version);
+  });
+
+  test.each([
+    ['1.3', true, /is 1\.3: choose 1\.30, 1\.31, /],
+    ['1.30', false, /Older versions need micromamba/],
+  ])('is never another one than was named: %s', (wish, prebuilt, sentence) => {
+    expect(() => chosenKubernetes(wish, prebuilt)).toThrow(sentence);
+  });
+});
+
+test('Go builds only the newest Kubernetes', () => {
+  expect(kubernetesVersions.filter((version) => needsGo(kubernetesRecipe(version)))).toEqual([versions.kubernetes]);
+});
+
+test('a download and a build lie side by side, and a new Go repeats only the build', () => {
+  const folders = [true, false].flatMap((prebuilt) =>
+    ['go1.26.0', 'go1.27.0'].map((go) => buildFolder(recipeOf('helm', prebuilt), go)),
+  );
+  expect(folders.map((folder) => folders.indexOf(folder))).toEqual([0, 0, 2, 3]);
+});
+
+test('documents and chart claim the versions of Kubernetes that each run tests', () => {
+  const [oldest, newest] = [kubernetesVersions[0] ?? '', chosenKubernetes('', true)].map(minorOf);
+  for (const page of ['README.md', 'docs/install.md'])
+    expect(readFileSync(page, 'utf8')).toContain(`Kubernetes ${oldest} to ${newest}`);
+  expect(readFileSync('charts/etcd-operator/Chart.yaml', 'utf8')).toContain(`kubeVersion: '>=${oldest}.0-0'`);
+});
