@@ -135,6 +135,8 @@ export interface Traits {
   readonly hears?: boolean;
   /** A guard turned off: it does not see the step that is under way. */
   readonly forgetsSteps?: boolean;
+  /** As with the flag, or in a release with a newer table of versions. */
+  readonly defaultVersion?: string;
   /** For the names and the token that it gives. */
   readonly random?: (bytes: number) => Uint8Array;
 }
@@ -176,7 +178,10 @@ export class Operator {
     this.#ground = ground;
   }
 
-  #portsWith(around: Around, { forgetsSteps = false, random }: Traits): Ports {
+  #portsWith(
+    around: Around,
+    { forgetsSteps = false, random, defaultVersion = settings.defaultVersion }: Traits,
+  ): Ports {
     const noted: Around = (write, go) => {
       this.writes.push(write);
       return around(write, go);
@@ -187,7 +192,7 @@ export class Operator {
       sources: {
         kube,
         etcd,
-        settings,
+        settings: { ...settings, defaultVersion },
         agents,
         now: () => this.#ground.now,
         ...(random === undefined ? {} : { random }),

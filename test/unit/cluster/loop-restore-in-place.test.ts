@@ -71,6 +71,14 @@ test.each([1, 3])('the data of %s members is replaced', async (size) => {
   expect(operator.errors).toEqual([]);
 });
 
+test('without a version in the spec, the cluster keeps its version under an operator with another default', async () => {
+  const { ground } = await begin(1);
+  await edit(ground, { version: null });
+  await finish(ground, new Operator(ground, undefined, { defaultVersion: '3.6.17' }));
+  expect(await isDone(ground, 'back')).toBe(true);
+  expect((await ground.cluster()).status?.version).toBe('3.6.16');
+});
+
 test.each(['before', 'after'] as const)(
   'also if the operator is stopped %s any write, and another one continues',
   async (when) => {

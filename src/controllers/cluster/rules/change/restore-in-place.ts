@@ -2,13 +2,15 @@
 // Then they end, and only then the restored member starts. Their PVCs stay, and only a person deletes them.
 import type { RestoreStatus } from '../../../../crd/etcdcluster.ts';
 import type { Restore } from '../../../../crd/restore.ts';
+import { olderFirst } from '../../../../etcd/upgrade-path.ts';
 import { same } from '../../../../values/same.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { isHibernated, specProblems } from '../../assess/effective-spec.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
+import { presumedVoters } from '../../assess/members.ts';
 import { memberLabels } from '../../desired/names.ts';
 import { notedTLS } from '../../desired/tls.ts';
-import { firstMembersOf } from '../../gates/first-members.ts';
+import { firstMembersOf, type Choice } from '../../gates/first-members.ts';
 import { endOldMembers } from '../../gates/old-members.ts';
 import { isSnapshotDue, lastSnapshot } from '../../gates/quorum-loss.ts';
 import { restoreData, waitForCertificates, waitForData, whatIsMissing, type Purpose } from '../../gates/restore.ts';
@@ -41,12 +43,20 @@ function begin(o: Observed): Verdict | undefined {
   const asked = askedFor(o);
   if (asked === undefined || isHibernated(o) || o.cluster.spec.storage.medium === 'Memory') return undefined;
   const { restore, ...by } = asked;
-  const bootstrap = { token: o.freshToken, ...firstMembersOf(o, restore), members: [...freshNames(o, 1)] };
+  const bootstrap = { token: o.freshToken, ...restoredMemberOf(o, restore), members: [...freshNames(o, 1)] };
   const message =
     by.operation === undefined
       ? 'No member has data. The operator restores the last snapshot, as recovery.quorumLoss says.'
       : `EtcdOperation ${by.operation} asks for a restore. The members serve until the new data is complete.`;
   return act('RestoringSnapshot', message, [{ kind: 'RecordRestore', restore: { ...by, bootstrap } }]);
+}
+
+/** Without a version in the spec, the cluster keeps its own: the default of the operator changes from release to release. */
+function restoredMemberOf(o: Observed, restore?: Restore): Choice {
+  const { spec, status } = o.cluster;
+  const choice = firstMembersOf(o, restore);
+  const noted = presumedVoters(o).flatMap(({ latch }) => latch.version ?? []);
+  return { ...choice, version: spec.version ?? noted.sort(olderFirst).at(-1) ?? status?.version ?? choice.version };
 }
 
 /** An EtcdOperation goes before the spec. */
@@ -82,7 +92,7 @@ function whyCancelled(o: Observed, restore: RestoreStatus): string | undefined {
 
 /** The snapshot possibly needs another version or a larger volume. Both are fixed from the creation of the PVC on. */
 function isCorrected(o: Observed, { bootstrap }: RestoreStatus): boolean {
-  const { version, storage } = firstMembersOf(o);
+  const { version, storage } = restoredMemberOf(o);
   return !same({ version, storage }, { version: bootstrap.version, storage: bootstrap.storage });
 }
 
