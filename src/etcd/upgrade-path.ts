@@ -7,7 +7,7 @@ export function pathTo(versions: readonly string[], target: string): readonly st
   if (lowest === undefined) return [];
   if ([lowest, target, ...others].some((version) => minorOf(version) === undefined)) return undefined;
   if (isMinorAbove(lowest, target)) return pathDown(lowest, others, target);
-  return lowest === target && others.length === 0 ? [] : pathUp(lowest, target);
+  return lowest === target && others.length === 0 ? [] : pathUp(lowest, others, target);
 }
 
 /** Members above the lowest version return to that version first. */
@@ -17,11 +17,20 @@ function pathDown(lowest: string, others: readonly string[], target: string): re
   return others.some((version) => isMinorAbove(version, lowest)) ? [lowest, target] : [target];
 }
 
-function pathUp(lowest: string, target: string): readonly string[] {
-  const between = minorsAfter(lowest, target).map((minor) => minors[minor].newest);
+function pathUp(lowest: string, others: readonly string[], target: string): readonly string[] {
+  const between = minorsAfter(lowest, target).map((minor) => patchOnTheWay(minor, others));
   const own = minorOf(lowest);
   const needsOwn = between.length > 0 && own !== undefined && !isAtLeast(lowest, minors[own].leavesFrom);
-  return [...(needsOwn ? [minors[own].newest] : []), ...between.slice(0, -1), target];
+  return [...(needsOwn ? [patchOnTheWay(own, others)] : []), ...between.slice(0, -1), target];
+}
+
+/**
+ * The newest known patch, unless a member already has an older one that can go up. So a new operator with a newer table
+ * ends the step that the last one began: no member restarts twice, and no node needs another image for it.
+ */
+function patchOnTheWay(minor: Minor, versions: readonly string[]): string {
+  const { leavesFrom, newest } = minors[minor];
+  return versions.findLast((version) => isAtLeast(version, leavesFrom) && isAtLeast(newest, version)) ?? newest;
 }
 
 /** Why the target cannot be reached, and what to do. Undefined if there is a path. */
