@@ -139,11 +139,11 @@ spec:
                     - rule: "!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.4.') && int(self.split('.')[2]) < 14)"
                       message: versions of 3.4 before 3.4.14 cannot continue after a loss of quorum. Choose 3.4.45
                     - rule: "!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.5.') && int(self.split('.')[2]) < 23)"
-                      message: versions of 3.5 before 3.5.23 can lose or damage data after a crash (before 3.5.3) or a defragmentation (before 3.5.23). Choose 3.5.35
+                      message: versions of 3.5 before 3.5.23 can lose or damage data after a crash (before 3.5.3) or a defragmentation (before 3.5.23). Choose 3.5.37
                     - rule: "!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.6.') && int(self.split('.')[2]) < 5)"
-                      message: versions of 3.6 before 3.6.5 can fail to start (before 3.6.4) or damage data in a defragmentation (before 3.6.5). Choose 3.6.16
+                      message: versions of 3.6 before 3.6.5 can fail to start (before 3.6.4) or damage data in a defragmentation (before 3.6.5). Choose 3.6.18
                     - rule: "!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.7.') && int(self.split('.')[2]) < 3)"
-                      message: versions of 3.7 before 3.7.3 send raft messages in reverse order and can answer a wrong key. Choose 3.7.3
+                      message: versions of 3.7 before 3.7.3 send raft messages in reverse order and can answer a wrong key. Choose 3.7.5
                 image:
                   description: The container image of etcd, with the layout of the official images. The tag is always v and the version.
                   default:

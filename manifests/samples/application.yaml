@@ -7,7 +7,7 @@ spec:
   restartPolicy: OnFailure
   containers:
     - name: application
-      image: gcr.io/etcd-development/etcd:v3.6.16
+      image: gcr.io/etcd-development/etcd:v3.6.18
       command: [etcdctl, put, greeting, hello]
       env:
         - name: ETCDCTL_ENDPOINTS

@@ -11,7 +11,7 @@ spec:
   # With three nodes, set size and minDomains to 3.
   size: 5
   # With an explicit version, this file says what runs.
-  version: 3.6.16
+  version: 3.6.18
   # Prevents deletion by mistake. To delete the cluster, set this to false first.
   deletionProtection: true
   tls:

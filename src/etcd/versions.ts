@@ -35,7 +35,7 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     livezFrom: '3.4.29',
   },
   '3.5': {
-    newest: '3.5.35',
+    newest: '3.5.37',
     oldest: '3.5.23',
     olderAre: 'can lose or damage data after a crash (before 3.5.3) or a defragmentation (before 3.5.23)',
     leavesFrom: '3.5.32',
@@ -44,7 +44,7 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     learnersByQuorumFrom: '3.5.30',
   },
   '3.6': {
-    newest: '3.6.16',
+    newest: '3.6.18',
     oldest: '3.6.5',
     olderAre: 'can fail to start (before 3.6.4) or damage data in a defragmentation (before 3.6.5)',
     leavesFrom: '3.6.11',
@@ -53,7 +53,7 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     learnersByQuorumFrom: '3.6.11',
   },
   '3.7': {
-    newest: '3.7.3',
+    newest: '3.7.5',
     oldest: '3.7.3',
     olderAre: 'send raft messages in reverse order and can answer a wrong key',
     leavesFrom: '3.7.3',

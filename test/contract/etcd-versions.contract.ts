@@ -3,9 +3,10 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Status } from '../../src/etcd/etcd.ts';
 import { voidedTicket } from '../../src/etcd/ticket.ts';
+import { versions } from '../../tools/build/catalog.mjs';
 import type { Ground, Place } from '../support/etcd-ground.ts';
 
-const [v35, v36, v37] = ['3.5.35', '3.6.16', '3.7.3'] as const;
+const { '3.5': v35, '3.6': v36, '3.7': v37 } = versions.etcd;
 const token = 'token';
 
 export function versionsContract(name: string, prepare: () => Promise<Ground>): void {
@@ -107,13 +108,12 @@ export function versionsContract(name: string, prepare: () => Promise<Ground>): 
       await clusterVersionIs('3.7');
     });
 
-    test('3.7 does not start on what 3.5 wrote unless a snapshot came after it, and starts again on 3.6', async () => {
+    // 3.7.3 ends with a panic here. The operator still runs that patch, so it still asks for the snapshot.
+    test('the newest 3.7 starts on what 3.5 wrote, also without a snapshot after it, and can go back to 3.6', async () => {
       await born(v35);
       await change(all, v36);
       await clusterVersionIs('3.6');
-      await ground.stop(first(all));
-      ground.start(first(all), voidedTicket(first(all), { token }), {}, v37);
-      await until(ground, async () => expect(ground.ended(first(all))).toContain('unmarshal should never fail'));
+      await change(all.slice(0, 1), v37);
       await change(all.slice(0, 1), v36);
     });
 

@@ -206,9 +206,9 @@ function launch(program: string, args: readonly string[], variables: Readonly<Re
     const { said } = launched;
     launched.words = `exit ${code ?? signal}: ${said}`;
     // A test may expect an exit, but neither of these; what fails next would not say why. Except that etcd panics when it is asked
-    // for its status between its removal and its end, and 3.7 on what 3.5 wrote.
-    const isExpected = ['failed to find local ID in cluster members', 'unmarshal should never fail'];
-    const panicked = said.includes('"level":"panic"') && !isExpected.some((words) => said.includes(words));
+    // for its status between its removal and its end.
+    const isExpected = said.includes('failed to find local ID in cluster members');
+    const panicked = said.includes('"level":"panic"') && !isExpected;
     if (signal !== null || panicked) process.stderr.write(`etcd ended, ${launched.words}\n`);
   });
   return launched;

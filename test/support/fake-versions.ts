@@ -1,6 +1,7 @@
 // What etcd makes of versions, for FakeEtcd: the cluster version rises once all members run a newer one, falls when that is ordered, and who
 // starts on what another wrote may not be able to.
 import { minorNumber } from '../../src/etcd/upgrade-path.ts';
+import { isAtLeast } from '../../src/etcd/versions.ts';
 import type { Entry, FakeDisk, Running } from './fake-raft.ts';
 
 /** X.Y; undefined until a leader has decided. */
@@ -31,7 +32,7 @@ export function unreadable(version: string, { log, snapshotAt }: FakeDisk): stri
     return 'invalid downgrade; server version is lower than determined cluster version';
   const isOfBefore = (entry: Entry) =>
     (entry.type === 'publish' || entry.type === 'clusterVersion') && numberOf(entry.by) < 6;
-  const isInTheWay = numberOf(version) >= 7 && log.slice(snapshotAt).some(isOfBefore);
+  const isInTheWay = numberOf(version) >= 7 && !isAtLeast(version, '3.7.4') && log.slice(snapshotAt).some(isOfBefore);
   return isInTheWay ? 'panic: unmarshal should never fail: invalid wire-format data' : undefined;
 }
 

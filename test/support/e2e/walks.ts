@@ -1,11 +1,12 @@
 // Walks from version to version: a cluster that is made at one, and that arrives at another.
+import { versions } from '../../../tools/build/catalog.mjs';
 import { checkMembers } from './check.ts';
 import { applyCluster, settled, untilCluster, type Wish } from './etcdcluster.ts';
 import { promise } from './failures.ts';
 import { memberPods, uidsOf } from './members.ts';
 import type { Trial } from './scenario.ts';
 
-export const [v34, v35, v36, v37] = ['3.4.31', '3.5.35', '3.6.16', '3.7.3'] as const;
+export const { '3.4': v34, '3.5': v35, '3.6': v36, '3.7': v37 } = versions.etcd;
 
 /** One edit, and all that it takes; the Pods stay what they are. */
 export async function go(trial: Trial, name: string, { size, version }: Size): Promise<void> {

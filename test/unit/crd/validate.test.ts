@@ -2,6 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { limitBelowRequest, memoryUnit, messages, noQuantity } from '../../../src/crd/messages.ts';
 import { nameProblems, problems, type Latched } from '../../../src/crd/validate.ts';
+import { minors } from '../../../src/etcd/versions.ts';
 import { accepted, defaulted, numbers, refused, type Written } from '../../support/cluster-specs.ts';
 
 const told = (says: readonly string[]) => says.map((sentence) => `${sentence}.`);
@@ -72,7 +73,9 @@ describe('what can not be taken back', () => {
     [
       'refuses two minors down',
       { version: '3.4.31' },
-      ['version cannot change from 3.6.16 to 3.4.31: etcd goes down one minor version at a time. Choose 3.5.35 first'],
+      [
+        `version cannot change from 3.6.16 to 3.4.31: etcd goes down one minor version at a time. Choose ${minors['3.5'].newest} first`,
+      ],
     ],
     ['takes more storage', { storage: { size: '8193Mi' } }, []],
     ['refuses another medium', { storage: { medium: 'Memory' } }, [messages.storageMedium]],

@@ -70,7 +70,7 @@ describe('unsupportedVersion', () => {
     ['3.8.0', 'or upgrade the operator first'],
     ['3.4.13', 'before 3.4.14 cannot continue after a loss of quorum'],
     ['3.5.2', 'before 3.5.23 can lose or damage data'],
-    ['3.6.4', 'Choose 3.6.16'],
+    ['3.6.4', `Choose ${minors['3.6'].newest}`],
     ['3.7.2', 'before 3.7.3 send raft messages in reverse order'],
   ])('refuses %s and says: %s', (version, words) => {
     expect(unsupportedVersion(version)).toContain(words);

@@ -1,5 +1,6 @@
 // The flags: defaults, values from the environment, and the sentence of each refusal.
 import { describe, expect, test } from '@jest/globals';
+import { minors } from '../../../src/etcd/versions.ts';
 import { readConfig, searchedDomain } from '../../../src/process/config.ts';
 
 const inPod = { POD_NAME: 'etcd-operator-0', POD_NAMESPACE: 'operators' };
@@ -13,7 +14,7 @@ describe('without flags', () => {
         clusterDomain: 'example.org',
         etcdImageRepository: 'gcr.io/etcd-development/etcd',
         etcdImagePullSecrets: [],
-        defaultVersion: '3.6.16',
+        defaultVersion: minors['3.6'].newest,
       },
       watchNamespaces: [],
       leaseNamespace: 'operators',

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { minors } from '../../../src/etcd/versions.ts';
 import { operatorVersion } from '../../../src/version.ts';
 import { buildNames, catalog, versions, type BuildName } from '../../../tools/build/catalog.mjs';
 import { buildKey } from '../../../tools/build/recipe.mjs';
@@ -30,6 +31,10 @@ describe('the Go modules of tools/', () => {
     expect(wrong).toEqual([]);
   });
 
+  test('the writer has the modules of etcd 3.6, so that a cold build compiles them once', () => {
+    expect(required('etcd-3.6')).toMatchObject(required('writer'));
+  });
+
   test('each module asks for the Go that the first command checks for', () => {
     const asked = buildNames
       .filter((build) => build !== 'writer')
@@ -49,6 +54,15 @@ describe('the Go modules of tools/', () => {
   test('every build has a name in the order of builds', () => {
     expect([...buildNames].sort()).toEqual(Object.keys(catalog).sort());
   });
+});
+
+// The local cluster has only these images, and an upgrade goes over the newest patches.
+test.each(['3.5', '3.6', '3.7'] as const)('tests run the newest known patch of etcd %s', (minor) => {
+  expect(versions.etcd[minor]).toBe(minors[minor].newest);
+});
+
+test.each(Object.entries(minors))('docs/versions.md has the patches of etcd %s', (minor, { newest, oldest }) => {
+  expect(readFileSync('docs/versions.md', 'utf8')).toContain(`| ${minor} | ${newest} | before ${oldest} |`);
 });
 
 describe('the key of a build in the cache', () => {

@@ -2,7 +2,7 @@
 // version that all members understand, says whether that is an upgrade, a downgrade, or a way back. Pure.
 //
 // Dangers avoided, each seen with real etcd:
-// - etcd 3.7 cannot read what 3.5 wrote to the log. So each member first writes a raft snapshot while all members run
+// - etcd 3.7.3 cannot read what 3.5 wrote to the log. So each member first writes a raft snapshot while all members run
 //   3.6.
 // - A member with a version below the cluster version ends with a panic.
 // - No empty member can join while a downgrade is enabled.

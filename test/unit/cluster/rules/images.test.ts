@@ -4,12 +4,14 @@ import { v2CheckedBy } from '../../../../src/controllers/cluster/assess/new-imag
 import type { ImageFacts, ImagePodFacts } from '../../../../src/controllers/cluster/observed/image-pod.ts';
 import { images } from '../../../../src/controllers/cluster/rules/change/images.ts';
 import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { minors } from '../../../../src/etcd/versions.ts';
 import { imagesSeen, members, observed, pod, withSpec, type Modifier } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
 import { all, at, wants } from '../../../support/versions.ts';
 
 const to = (version: string) => withSpec({ version });
 const paused = withSpec({ rollout: { paused: true } });
+const between = minors['3.6'].newest;
 const [first, second] = ['gcr.io/etcd-development/etcd:v3.6.16', 'gcr.io/etcd-development/etcd:v3.7.3'];
 
 /** Changes the results of the image Pods of these members only. */
@@ -122,8 +124,8 @@ describe('images', () => {
 
 test.each<[string, string, string | undefined]>([
   ['3.4.31', '3.5.35', undefined],
-  ['3.4.31', '3.7.3', '3.5.35'],
-  ['3.5.20', '3.6.16', '3.5.35'],
+  ['3.4.31', '3.7.3', minors['3.5'].newest],
+  ['3.5.20', '3.6.16', minors['3.5'].newest],
   ['3.5.34', '3.6.16', '3.5.34'],
   ['3.6.16', '3.7.3', undefined],
   ['3.7.3', '3.6.16', undefined],
@@ -194,7 +196,7 @@ describe('no member restarts', () => {
         shows(
           {
             images: [
-              { image: first, version: '3.6.16', says: '3.6.16' },
+              { image: `gcr.io/etcd-development/etcd:v${between}`, version: between, says: between },
               { image: second, version: '3.7.3', trouble: 'no such image' },
             ],
           },

@@ -1,6 +1,7 @@
 // An invalid spec that admission did not refuse.
 import { messages } from '../../../../src/crd/messages.ts';
 import { invalidSpec } from '../../../../src/controllers/cluster/rules/lifecycle/invalid-spec.ts';
+import { minors } from '../../../../src/etcd/versions.ts';
 import { observed, unborn, withSpec } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
 
@@ -34,7 +35,7 @@ table(invalidSpec, {
   'a version that the members cannot reach': {
     given: observed(withSpec({ version: '3.4.31' })),
     says: says(
-      'version cannot change from 3.6.16 to 3.4.31: etcd goes down one minor version at a time. Choose 3.5.35 first',
+      `version cannot change from 3.6.16 to 3.4.31: etcd goes down one minor version at a time. Choose ${minors['3.5'].newest} first`,
     ),
   },
 });

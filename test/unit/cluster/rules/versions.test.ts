@@ -1,6 +1,7 @@
 // Upgrades and downgrades: what the operator does, and waits for, before each member.
 import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { pods } from '../../../../src/controllers/cluster/rules/birth/pods.ts';
+import { minors } from '../../../../src/etcd/versions.ts';
 import {
   exited,
   latched,
@@ -46,7 +47,7 @@ table(rollout, {
     given: observed(all('3.5.35', { clusterVersion: '3.4' }), wants('3.7.3')),
     says: waits(
       'WaitingForVersion',
-      'etcd changes from 3.5.35 to 3.6.16, then 3.7.3. The next member waits: the cluster version is still 3.4.',
+      `etcd changes from 3.5.35 to ${minors['3.6'].newest}, then 3.7.3. The next member waits: the cluster version is still 3.4.`,
     ),
   },
   'waits until every member reports the cluster version': {
