@@ -1,7 +1,7 @@
 // @ts-check
 // The help of every command, in one place, as plain text: it works in a fresh clone, before anything is installed.
 
-/** @typedef {'check' | 'test' | 'mutants' | 'explain' | 'demo' | 'cluster' | 'operator' | 'bench' | 'plugin' | 'release' | 'docs'} Command */
+/** @typedef {'check' | 'test' | 'mutants' | 'explain' | 'demo' | 'cluster' | 'operator' | 'bench' | 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command */
 
 /** For every command that can start the local cluster. */
 const localClusterNeeds = `Needs
@@ -262,6 +262,20 @@ Examples
   npm run docs
   npm run docs -- --out /var/www/etcd-operator`,
   },
+  'etcd-versions': {
+    summary: 'proposes a new table of versions if etcd has newer patches',
+    text: `Usage: npm run etcd-versions
+
+Compares src/etcd/versions.ts with the versions of etcd that Go lists, and says what to change and to
+run. The command changes no file. It names new minor versions and pre-releases apart. Go cannot list
+the releases of etcd 3.4.
+
+Needs
+  Node 24 with npm, Go, and access to a proxy of Go modules.
+
+Examples
+  npm run etcd-versions`,
+  },
   release: {
     summary: 'images, chart, manifests and checksums, for your cluster or for everybody',
     text: `Usage: npm run release [-- OPTIONS]
@@ -318,5 +332,5 @@ export function helpOf(command) {
 
 export const overview = [
   'Commands of this project. Each has --help:',
-  ...Object.entries(commands).map(([name, { summary }]) => `  npm run ${name.padEnd(8)}  ${summary}`),
+  ...Object.entries(commands).map(([name, { summary }]) => `  npm run ${name.padEnd(13)}  ${summary}`),
 ].join('\n');

@@ -1,0 +1,79 @@
+// Compares the table of etcd versions with the published ones, and says what to change. Pure.
+import { olderFirst } from '../../src/etcd/upgrade-path.ts';
+import { isAtLeast, parseVersion } from '../../src/etcd/versions.ts';
+
+interface Row {
+  readonly minor: string;
+  readonly known: string;
+  /** Undefined: the list has no release of this minor. */
+  readonly published: string | undefined;
+}
+
+export interface Proposal {
+  readonly rows: readonly Row[];
+  /** The newest release of each minor above the table. */
+  readonly newMinors: readonly string[];
+  /** Only those that lead to a version that is not released yet. */
+  readonly preReleases: readonly string[];
+}
+
+/** `table`: the newest known patch of each minor. `tags`: as Go lists them, such as v3.6.1. */
+export function propose(table: readonly string[], tags: readonly string[]): Proposal {
+  const versions = tags.map((tag) => tag.replace(/^v/, ''));
+  const releases = versions.filter((version) => parseVersion(version) !== undefined).sort(olderFirst);
+  const newest = new Map(releases.map((version) => [minorIn(version), version]));
+  const isReached = (version: string) =>
+    [...table, ...releases].some((other) => minorIn(other) === minorIn(version) && isAtLeast(other, version));
+  return {
+    rows: table.map((known) => ({ minor: minorIn(known), known, published: newest.get(minorIn(known)) })),
+    newMinors: [...newest.values()].filter((one) => !table.some((known) => isAtLeast(known, `${minorIn(one)}.0`))),
+    preReleases: versions.filter((one) => one.includes('-') && !isReached(one.replace(/-.*/, ''))),
+  };
+}
+
+/** Also of a version that the operator does not know. */
+const minorIn = (version: string): string => version.split('.', 2).join('.');
+
+export function proposalInWords({ rows, newMinors, preReleases }: Proposal): string {
+  const newer = rows.filter(hasNewer);
+  return [
+    'minor  known    proposed',
+    ...rows.map((row) => `${row.minor.padEnd(7)}${row.known.padEnd(9)}${proposedFor(row)}`),
+    '',
+    ...newMinors.map((version) => `New minor version: ${version}. That needs more than a row: see docs/releases.md.`),
+    ...preReleases.map((version) => `Pre-release, not for the table: ${version}`),
+    ...(newer.length === 0 ? ['Go lists no newer patch.'] : stepsFor(newer)),
+  ].join('\n');
+}
+
+type Newer = Row & { readonly published: string };
+
+const hasNewer = (row: Row): row is Newer => row.published !== undefined && !isAtLeast(row.known, row.published);
+
+function proposedFor({ known, published }: Row): string {
+  if (published === undefined) return "unknown: Go lists no release of this minor. Look at etcd's own list of releases";
+  if (published === known) return 'no change';
+  return isAtLeast(published, known) ? published : `unknown: the list of your module proxy ends at ${published}`;
+}
+
+const stepsFor = (newer: readonly Newer[]): readonly string[] => [
+  '1. Read what has changed in etcd, and check that the images are published. Go knows only the source.',
+  '2. Change `newest` in src/etcd/versions.ts, `etcd` in tools/versions.json, "newest known" in docs/versions.md,',
+  '   and the versions in manifests/samples:',
+  ...newer.map(({ known, published }) => `     ${known} -> ${published}`),
+  '3. Name the new patches in CHANGELOG.md, for people who mirror images.',
+  '4. Run:',
+  ...[
+    ...newer.flatMap(goCommands),
+    'npm run check -- --write',
+    ...newer.map(({ minor }) => `npm test -- --only etcd-${minor}`),
+    'npm test -- --only etcd-versions',
+  ].map((command) => `     ${command}`),
+];
+
+function goCommands({ minor, published }: Newer): readonly string[] {
+  const get = (folder: string, parts: readonly string[]) =>
+    `(cd ${folder} && go get ${parts.map((part) => `go.etcd.io/etcd/${part}/v3@v${published}`).join(' ')} && go mod tidy)`;
+  const etcd = get(`tools/go/etcd-${minor}`, ['server', 'etcdctl', 'etcdutl']);
+  return minor === '3.6' ? [etcd, get('tools/writer', ['client'])] : [etcd];
+}
