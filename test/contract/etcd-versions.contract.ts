@@ -100,7 +100,8 @@ export function versionsContract(name: string, prepare: () => Promise<Ground>): 
       await change(all, v36, true);
       await clusterVersionIs('3.6');
       const before = await snapshots();
-      await ground.etcd.writeEntries(first(all), 1_250);
+      // In parts, because on a busy machine one call ends before it has written them all.
+      for (let part = 0; part < 10; part += 1) await ground.etcd.writeEntries(first(all), 125);
       await until(ground, async () => {
         for (const [index, now] of (await snapshots()).entries()) expect(now).toBeGreaterThan(before[index] ?? 0);
       });
