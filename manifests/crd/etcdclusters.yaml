@@ -1636,6 +1636,10 @@ spec:
                       type: string
                       maxLength: 32
                       description: "The next version on the way: etcd changes one minor version at a time."
+                    hop:
+                      type: string
+                      maxLength: 32
+                      description: The same as next, under its older name.
                     updated:
                       type: integer
                       format: int32

@@ -72,6 +72,7 @@ const rollout = object(
     next: Type.Optional(
       text('The next version on the way: etcd changes one minor version at a time.', { maxLength: 32 }),
     ),
+    hop: Type.Optional(text('The same as next, under its older name.', { maxLength: 32 })),
     updated: integer('Number of voters that have the current spec and the next version.'),
     member: Type.Optional(text('The member that restarts now.', { maxLength: 63 })),
     snapshot: Type.Optional(

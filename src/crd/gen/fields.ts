@@ -317,6 +317,7 @@ export const fields = {
     'status.rollout.from',
     'status.rollout.to',
     'status.rollout.next',
+    'status.rollout.hop',
     'status.rollout.updated',
     'status.rollout.member',
     'status.rollout.snapshot',
