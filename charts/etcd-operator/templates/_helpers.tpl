@@ -33,8 +33,13 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 
 {{- define "etcd-operator.image" -}}
 {{- with .Values.image }}
-{{- $_ := required "image.repository is not set. The chart of a release has it: run `npm run release -- --push registry.example.com/team`, and install that chart." .repository }}
-{{- .repository }}:{{ .tag | default $.Chart.AppVersion }}{{ with .digest }}@{{ . }}{{ end }}
+{{- $repository := .repository | default "" }}
+{{- /* The chart of a release has a host in its repository. With a second host before it, no node would find the image. */}}
+{{- if and .registry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $repository)) }}
+{{- $repository = printf "%s/%s" .registry ($repository | default "etcd-operator") }}
+{{- end }}
+{{- $_ := required "image.repository is not set. The chart of a release has it: run `npm run release -- --push registry.example.com/team`, and install that chart." $repository }}
+{{- $repository }}:{{ .tag | default $.Chart.AppVersion }}{{ with .digest }}@{{ . }}{{ end }}
 {{- end }}
 {{- end }}
 

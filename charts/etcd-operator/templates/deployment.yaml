@@ -31,7 +31,11 @@ spec:
       automountServiceAccountToken: true
       enableServiceLinks: false
       terminationGracePeriodSeconds: 15
-      {{- with .Values.imagePullSecrets }}
+      {{- $pullSecrets := .Values.imagePullSecrets | default list }}
+      {{- range .Values.image.pullSecrets }}
+      {{- $pullSecrets = append $pullSecrets (dict "name" .) }}
+      {{- end }}
+      {{- with uniq $pullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
       {{- end }}
