@@ -4,9 +4,12 @@
  * @level core
  * @builds helm
  */
+import { readFile } from 'node:fs/promises';
 import { beforeAll, describe, expect, test } from '@jest/globals';
+import { parse } from 'yaml';
 import { binaries } from '../../tools/build/binaries.ts';
 import { rendered } from '../support/install-objects.ts';
+import { releasedPath, releasedText } from '../support/released.ts';
 
 const chart = 'charts/etcd-operator';
 let helm = '';
@@ -14,6 +17,20 @@ let helm = '';
 beforeAll(async () => {
   helm = (await binaries(['helm'], (line) => console.log(line)))('helm', 'helm');
 }, 600_000);
+
+describe('of 0.1.0', () => {
+  test('each value has the default that it had', async () => {
+    const today: unknown = parse(await readFile(`${chart}/values.yaml`, 'utf8'));
+    expect(today).toMatchObject(parse(releasedText('chart-defaults.yaml')));
+  });
+
+  test('the values give the objects that they gave', async () => {
+    const values = ['chart-defaults.yaml', 'chart-values.yaml'].map((file) => `--values=${releasedPath(file)}`);
+    const objects = await rendered(helm, chart, ...values);
+    const byName = Object.fromEntries(objects.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
+    expect(byName).toMatchObject(parse(releasedText('chart-objects.yaml')));
+  });
+});
 
 describe('from before 0.1.0', () => {
   const set = (values: string) => rendered(helm, chart, '--set', values);

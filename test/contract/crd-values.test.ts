@@ -7,10 +7,12 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { messages } from '../../src/crd/messages.ts';
+import { problems } from '../../src/crd/validate.ts';
 import { etcdClusterCrd } from '../../tools/generate/crds.ts';
 import { accepted, defaulted, numbers, refused } from '../support/cluster-specs.ts';
 import { clusters, definition, paths, startCrdGround, strict, told, type CrdGround } from '../support/crd-ground.ts';
 import { documents } from '../support/install-objects.ts';
+import { releasedText } from '../support/released.ts';
 
 let ground: CrdGround;
 
@@ -69,6 +71,16 @@ describe('good input', () => {
       }
     }
   });
+
+  test.each(documents(releasedText('samples.yaml')))(
+    'the sample $kind $metadata.name of 0.1.0 is taken',
+    async (sample) => {
+      const { message, object } = await ground.api.create(`${paths[sample.kind] ?? ''}?${strict}`, sample);
+      expect(message).toBe('');
+      // The operator has checks of its own.
+      expect(sample.kind === 'EtcdCluster' ? problems(Object(object['spec'])) : []).toEqual([]);
+    },
+  );
 });
 
 describe('bad input', () => {
