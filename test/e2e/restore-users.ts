@@ -1,14 +1,11 @@
 // A snapshot of a cluster with TLS and users comes back as docs/restore.md says: beside the cluster, without authentication, and in place.
 import { applyCluster, getCluster, planned, settled, type Wish } from '../support/e2e/etcdcluster.ts';
-import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { promise } from '../support/e2e/failures.ts';
 import { keepsSecrets } from '../support/e2e/kept-secrets.ts';
 import { secrets } from '../support/e2e/kinds.ts';
-import { memberPods } from '../support/e2e/members.ts';
 import { createSecret } from '../support/e2e/s3.ts';
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { complete, createClaim, hasWrites, replaced, savedUnder, take } from '../support/e2e/snapshots.ts';
-import { until } from '../support/e2e/wait.ts';
+import { complete, createClaim, hasAll, replaced, savedUnder, take } from '../support/e2e/snapshots.ts';
 import { startWriter, type Write } from '../support/e2e/writer.ts';
 
 /** The writer is the user `client`. A person logs in as `shop`. */
@@ -72,17 +69,4 @@ async function inPlace(trial: Trial, written: readonly Write[]): Promise<void> {
   const { status } = await settled(trial, 'etcd');
   promise(status?.clusterID !== before, 'the etcd cluster is still the old one');
   await hasAll(trial, 'etcd', written, '--user=shop:second-password');
-}
-
-/** Each member answers this user, and has these writes or later ones to the same keys. */
-async function hasAll(trial: Trial, cluster: string, written: readonly Write[], ...login: readonly string[]) {
-  const question = [...login, 'get', '--prefix', '/writer/', '--keys-only', '--write-out=json'];
-  for (const { metadata } of await memberPods(trial, cluster)) {
-    const { name } = metadata;
-    const answer = await until(`${name} to answer`, async () => ({ is: await etcdctl(trial, name, ...question) }));
-    const { kvs = [] }: { kvs?: { key: string; mod_revision: number }[] } = JSON.parse(answer);
-    const revisions = kvs.map((kv) => [Buffer.from(kv.key, 'base64').toString(), kv.mod_revision] as const);
-    hasWrites(name, new Map(revisions), written);
-  }
-  trial.tell(`all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`);
 }

@@ -36,6 +36,8 @@ async function prepare(options: TestOptions): Promise<Steps> {
   const installDebianPackages = checkMachine({ localCluster: choice.localCluster, kubectl, recipes }, 'test');
   installDebianPackages();
   await ensurePrograms(recipes, tell);
+  // A scenario that lacks something fails later by itself, and all other tests still run.
+  for (const scenario of choice.scenarios) await scenario.prepare?.(tell).catch((error) => tell(String(error)));
   for (const version of wanted.filter((one) => !others.includes(one)))
     tell(`not run: contract tests with Kubernetes ${version} (it comes from micromamba, on Linux with x86-64)`);
   return steps(options, choice, others);

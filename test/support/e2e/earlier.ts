@@ -1,42 +1,84 @@
-// An earlier version of the operator, built from its commit with the packages of this checkout.
-import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import type { bundleOperator } from '../../../tools/build/bundle.ts';
-import { checkout } from '../../../tools/build/catalog.mjs';
+// The previous release as its users have it: built from its commit, by its own tools, with its own lockfile and its default version of
+// etcd. The cache folder keeps the result, because a commit never changes.
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { Report } from '../../../tools/build/binaries.ts';
+import { keepNewest } from '../../../tools/build/cache.ts';
+import { cacheFolder, checkout, versions } from '../../../tools/build/catalog.mjs';
+import { runAndRead } from '../../../tools/build/command.ts';
 import { writeOperator } from '../../../tools/build/images.ts';
 import { exec } from '../../../tools/cluster/exec.ts';
 
-export interface EarlierVersion extends AsyncDisposable {
-  /** What its image is called, and the archive of that image. */
+export interface EarlierVersion {
+  /** What the image of the operator is called. */
   readonly image: string;
-  readonly archive: string;
+  /** The images of the operator and of etcd. */
+  readonly archives: readonly string[];
   /** The folder that `kubectl apply -k` took. */
   readonly manifests: string;
 }
 
 const image = 'etcdoperator.dev/etcd-operator:earlier';
 
-/** Throws where the clone does not have the commit. */
-export async function buildEarlier(commit: string): Promise<EarlierVersion> {
-  const folder = await mkdtemp(join(tmpdir(), 'etcd-operator-earlier-'));
-  const remove = () => rm(folder, { recursive: true });
+export async function earlierVersion(report: Report): Promise<EarlierVersion> {
+  const folder = await buildEarlier(report);
+  const operator = await writeOperator(image, async (target) => {
+    await cp(join(folder, 'bundle'), target, { recursive: true });
+    return [];
+  });
+  return { image, archives: [operator, join(folder, 'etcd.tar')], manifests: join(folder, 'manifests') };
+}
+
+/** The slow part. Resolves to its folder in the cache. */
+export async function buildEarlier(report: Report): Promise<string> {
+  const commit = await commitOf(versions['previous-release']);
+  const folder = join(cacheFolder(), 'earlier', `release-${commit.slice(0, 12)}`);
+  if (!existsSync(folder)) await build(commit, folder, report);
+  await keepNewest(folder);
+  return folder;
+}
+
+async function commitOf(release: string): Promise<string> {
   try {
-    const archive = join(folder, 'sources.tar');
-    await exec('git', ['archive', `--output=${archive}`, commit], { cwd: checkout });
-    const sources = join(folder, 'sources');
-    await mkdir(sources);
-    await exec('tar', ['--extract', `--file=${archive}`, `--directory=${sources}`]);
-    await symlink(join(checkout, 'node_modules'), join(sources, 'node_modules'));
-    const earlier: { bundleOperator: typeof bundleOperator } = await import(join(sources, 'tools/build/bundle.ts'));
-    return {
-      image,
-      archive: await writeOperator(image, earlier.bundleOperator),
-      manifests: join(sources, 'manifests'),
-      [Symbol.asyncDispose]: remove,
-    };
+    return (await exec('git', ['rev-parse', '--verify', `${release}^{commit}`], { cwd: checkout })).trim();
   } catch (error) {
-    await remove();
-    throw error;
+    const advice = 'In a shallow clone, run `git fetch --unshallow --tags`.';
+    throw new Error(`Git does not find the previous release ${release} here. ${advice}`, { cause: error });
   }
+}
+
+/** Runs in the sources of the release, whose Go module pins the version. */
+const writeEtcdImage = `
+  import { rename } from 'node:fs/promises';
+  import { ensureImage } from './tools/build/images.ts';
+  await rename((await ensureImage('etcd-3.6', console.log)).archive, 'built/etcd.tar');`;
+
+async function build(commit: string, folder: string, report: Report): Promise<void> {
+  report(`building the previous release ${commit.slice(0, 8)} and its etcd, once`);
+  await mkdir(dirname(folder), { recursive: true });
+  const sources = await mkdtemp(`${folder}.tmp-`);
+  // In our cache folder, its tools would remove builds of this checkout.
+  const env = { ...process.env, ETCD_OPERATOR_CACHE: join(sources, 'cache') };
+  const run = (...command: readonly string[]) => runAndRead(command, { cwd: sources, env, onLine: report });
+  try {
+    await run('git', '-C', checkout, 'archive', `--output=${join(sources, 'sources.tar')}`, commit);
+    await run('tar', '--extract', '--file=sources.tar');
+    await askOnlyForBundled(join(sources, 'package.json'));
+    await run('npm', 'ci', '--ignore-scripts', '--prefer-offline', '--loglevel=error');
+    await run(process.execPath, 'tools/build/bundle.ts', 'built/bundle');
+    await run(process.execPath, '--input-type=module', '--eval', writeEtcdImage);
+    await rename(join(sources, 'manifests'), join(sources, 'built/manifests'));
+    // Another run can have been faster.
+    if (!existsSync(folder)) await rename(join(sources, 'built'), folder);
+  } finally {
+    await rm(sources, { recursive: true });
+  }
+}
+
+/** npm then installs the bundler and what goes into the bundle, as the lockfile pins them: no tools for tests, and no copy of Node. */
+async function askOnlyForBundled(file: string): Promise<void> {
+  const all: Record<string, Record<string, string>> = JSON.parse(await readFile(file, 'utf8'));
+  const dependencies = { ...all['dependencies'], esbuild: all['devDependencies']?.['esbuild'] };
+  await writeFile(file, JSON.stringify({ ...all, dependencies, devDependencies: {}, optionalDependencies: {} }));
 }

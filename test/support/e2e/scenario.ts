@@ -24,6 +24,8 @@ export interface Scenario {
   readonly lane: Lane;
   /** Plays its faults on processes of the nodes, whatever its lane, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
+  /** Builds what only this scenario needs, before anything waits with a deadline. */
+  readonly prepare?: (report: (line: string) => void) => Promise<unknown>;
   run(trial: Trial): Promise<void>;
 }
 

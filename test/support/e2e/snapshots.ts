@@ -1,8 +1,10 @@
 // EtcdSnapshots in a scenario: taken, waited for, and brought back.
 import type { EtcdSnapshot } from '../../../src/crd/etcdsnapshot.ts';
 import type { Stored } from './api.ts';
+import { etcdctl } from './etcdctl.ts';
 import { promise } from './failures.ts';
 import { claims, etcdOperations, etcdSnapshots } from './kinds.ts';
+import { memberPods } from './members.ts';
 import type { Trial } from './scenario.ts';
 import { until } from './wait.ts';
 import type { Write, Writer } from './writer.ts';
@@ -66,4 +68,17 @@ export function hasWrites(member: string, found: ReadonlyMap<string, number>, wr
   const lost = written.filter(({ key, revision }) => (found.get(key) ?? 0) < revision);
   const first = lost[0]?.key ?? '';
   promise(lost.length === 0, `${member} lacks ${String(lost.length)} acknowledged writes, first ${first}`);
+}
+
+/** Each member answers this user, and has these writes or later ones to the same keys. */
+export async function hasAll(trial: Trial, cluster: string, written: readonly Write[], ...login: readonly string[]) {
+  const question = [...login, 'get', '--prefix', '/writer/', '--keys-only', '--write-out=json'];
+  for (const { metadata } of await memberPods(trial, cluster)) {
+    const { name } = metadata;
+    const answer = await until(`${name} to answer`, async () => ({ is: await etcdctl(trial, name, ...question) }));
+    const { kvs = [] }: { kvs?: { key: string; mod_revision: number }[] } = JSON.parse(answer);
+    const revisions = kvs.map((kv) => [Buffer.from(kv.key, 'base64').toString(), kv.mod_revision] as const);
+    hasWrites(name, new Map(revisions), written);
+  }
+  trial.tell(`all ${String(written.length)} writes that were acknowledged before the snapshot are on each member`);
 }
