@@ -2,3 +2,5 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - deletion-protection.yaml
+configurations:
+  - name-reference.yaml
