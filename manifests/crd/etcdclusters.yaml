@@ -127,8 +127,9 @@ spec:
                   description: "Number of voting members: 0, 1, 3, 5, 7 or 9. 3 members tolerate the loss of 1, and 5 the loss of 2. 0 hibernates the cluster: the operator deletes the Pods and keeps the PVCs. Any other number wakes the cluster. Default: 3."
                   default: 3
                   x-kubernetes-validations:
-                    - rule: self in [0, 1, 3, 5, 7, 9]
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self in [0, 1, 3, 5, 7, 9])
                       message: "size must be 0 (hibernated), 1, 3, 5, 7 or 9: 4 members can lose 1, the same as 3"
+                      optionalOldSelf: true
                 version:
                   type: string
                   maxLength: 16
@@ -136,14 +137,18 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$')
                       message: version must be a full etcd version from 3.4 to 3.7, such as 3.6.16, without v in front. Leave version out to get the default of the operator
-                    - rule: "!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.4.') && int(self.split('.')[2]) < 14)"
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.4.') && int(self.split('.')[2]) < 14))
                       message: versions of 3.4 before 3.4.14 cannot continue after a loss of quorum. Choose 3.4.45
-                    - rule: "!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.5.') && int(self.split('.')[2]) < 23)"
+                      optionalOldSelf: true
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.5.') && int(self.split('.')[2]) < 23))
                       message: versions of 3.5 before 3.5.23 can lose or damage data after a crash (before 3.5.3) or a defragmentation (before 3.5.23). Choose 3.5.37
-                    - rule: "!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.6.') && int(self.split('.')[2]) < 5)"
+                      optionalOldSelf: true
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.6.') && int(self.split('.')[2]) < 5))
                       message: versions of 3.6 before 3.6.5 can fail to start (before 3.6.4) or damage data in a defragmentation (before 3.6.5). Choose 3.6.18
-                    - rule: "!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.7.') && int(self.split('.')[2]) < 3)"
+                      optionalOldSelf: true
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!self.matches('^(3[.]4|3[.]5|3[.]6|3[.]7)[.](0|[1-9][0-9]{0,4})$') || !(self.startsWith('3.7.') && int(self.split('.')[2]) < 3))
                       message: versions of 3.7 before 3.7.3 send raft messages in reverse order and can answer a wrong key. Choose 3.7.5
+                      optionalOldSelf: true
                 image:
                   description: The container image of etcd, with the layout of the official images. The tag is always v and the version.
                   default:
@@ -236,8 +241,9 @@ spec:
                       default: 8Gi
                       maxLength: 32
                       x-kubernetes-validations:
-                        - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0
+                        - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0)
                           message: storage.size must be a quantity of at least 1Mi, such as 8Gi. A number without a unit counts bytes
+                          optionalOldSelf: true
                     storageClassName:
                       type: string
                       maxLength: 253
@@ -293,8 +299,9 @@ spec:
                       maxProperties: 64
                       description: "More labels of the PVCs, also of existing ones. A change restarts no member. At most 64. The labels of the operator are reserved. Default: none."
                       x-kubernetes-validations:
-                        - rule: self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by', 'app.kubernetes.io/instance', 'argocd.argoproj.io/instance']))
+                        - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by', 'app.kubernetes.io/instance', 'argocd.argoproj.io/instance'])))
                           message: "storage.claimLabels must not contain etcdoperator.dev/ names, app.kubernetes.io/name or managed-by, nor an instance label: Argo CD would delete the PVCs"
+                          optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: storage.claimLabels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
                     claimAnnotations:
@@ -321,8 +328,9 @@ spec:
                       maxProperties: 64
                       description: "More labels of all objects. pod.labels and service.labels override them. At most 64. The labels of the operator are reserved. Default: none."
                       x-kubernetes-validations:
-                        - rule: self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by']))
+                        - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'])))
                           message: inheritedMetadata.labels must not contain etcdoperator.dev/ names, nor app.kubernetes.io/name or managed-by. The operator sets them itself
+                          optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: inheritedMetadata.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
                     annotations:
@@ -349,8 +357,9 @@ spec:
                       maxProperties: 64
                       description: "More labels of the Pods. At most 64. The labels of the operator are reserved. Default: none."
                       x-kubernetes-validations:
-                        - rule: self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by']))
+                        - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'])))
                           message: pod.labels must not contain etcdoperator.dev/ names, nor app.kubernetes.io/name or managed-by. The operator sets them itself
+                          optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: pod.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
                     annotations:
@@ -610,9 +619,10 @@ spec:
                     - rule: "!has(self.minVersion) || self.minVersion != 'TLS1.3' || !has(self.cipherSuites)"
                       message: tls.cipherSuites has no effect with TLS1.3, and etcd refuses both together. Remove one of them
                       fieldPath: .cipherSuites
-                    - rule: "!has(self.cipherSuites) || 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256' in self.cipherSuites"
+                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.cipherSuites) || 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256' in self.cipherSuites)
                       message: tls.cipherSuites must have TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256. etcd does not start without it, and members need it among each other
                       fieldPath: .cipherSuites
+                      optionalOldSelf: true
                     - rule: "!self.duration.matches('^[1-9][0-9]{0,4}h$') || (duration(self.duration) >= duration('24h') && duration(self.duration) <= duration('17520h'))"
                       message: tls.duration must be a whole number of h from 24h to 17520h, such as 2160h
                       fieldPath: .duration
@@ -722,14 +732,15 @@ spec:
                           type: array
                           maxItems: 32
                           description: "More DNS names and IP addresses for the certificate of the members, for example of a load balancer. Default: none."
+                          x-kubernetes-validations:
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(n, n.matches('^(([*][.])?([a-z0-9]([-a-z0-9]*[a-z0-9])?[.])*([0-9][-0-9]*)?[a-z]([-a-z0-9]*[a-z0-9])?|(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,8})$')))
+                              message: tls.client.extraNames must be DNS names in lower case such as etcd.example.com, or IP addresses
+                              optionalOldSelf: true
                           x-kubernetes-list-type: atomic
                           items:
                             type: string
                             maxLength: 253
                             description: A DNS name or an IP address.
-                            x-kubernetes-validations:
-                              - rule: self.matches('^(([*][.])?([a-z0-9]([-a-z0-9]*[a-z0-9])?[.])*([0-9][-0-9]*)?[a-z]([-a-z0-9]*[a-z0-9])?|(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}|[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,8})$')
-                                message: tls.client.extraNames must be DNS names in lower case such as etcd.example.com, or IP addresses
                     peer:
                       description: Connections between members.
                       default:
@@ -993,8 +1004,9 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches('^[A-Za-z0-9_.=-]+(/[A-Za-z0-9_.=-]+)*$')
                               message: prefix must be names with / between them, such as production/etcd
-                            - rule: "!self.matches('(^|/)[.][.]?(/|$)')"
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!self.matches('(^|/)[.][.]?(/|$)'))
                               message: prefix must not have . or .. as a name
+                              optionalOldSelf: true
                         s3:
                           description: A bucket of Amazon S3, or of another store with the same API.
                           type: object
@@ -1155,8 +1167,9 @@ spec:
                           maxProperties: 64
                           description: "More labels of the Pods. At most 64. The labels of the operator are reserved. Default: none."
                           x-kubernetes-validations:
-                            - rule: self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by']))
+                            - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'])))
                               message: backup.agent.labels must not contain etcdoperator.dev/ names, nor app.kubernetes.io/name or managed-by. The operator sets them itself
+                              optionalOldSelf: true
                             - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                               message: backup.agent.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
                         annotations:
@@ -1234,8 +1247,9 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches('^[A-Za-z0-9_.=-]+(/[A-Za-z0-9_.=-]+)*$')
                                       message: prefix must be names with / between them, such as production/etcd
-                                    - rule: "!self.matches('(^|/)[.][.]?(/|$)')"
+                                    - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!self.matches('(^|/)[.][.]?(/|$)'))
                                       message: prefix must not have . or .. as a name
+                                      optionalOldSelf: true
                                 s3:
                                   description: A bucket of Amazon S3, or of another store with the same API.
                                   type: object
@@ -1409,8 +1423,9 @@ spec:
                       maxProperties: 64
                       description: "More labels of the Service. At most 64. The labels of the operator are reserved. Default: none."
                       x-kubernetes-validations:
-                        - rule: self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by']))
+                        - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'])))
                           message: service.labels must not contain etcdoperator.dev/ names, nor app.kubernetes.io/name or managed-by. The operator sets them itself
+                          optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: service.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
                     annotations:

@@ -172,8 +172,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches('^[A-Za-z0-9_.=-]+(/[A-Za-z0-9_.=-]+)*$')
                                   message: prefix must be names with / between them, such as production/etcd
-                                - rule: "!self.matches('(^|/)[.][.]?(/|$)')"
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!self.matches('(^|/)[.][.]?(/|$)'))
                                   message: prefix must not have . or .. as a name
+                                  optionalOldSelf: true
                             s3:
                               description: A bucket of Amazon S3, or of another store with the same API.
                               type: object

@@ -175,8 +175,9 @@ spec:
                       maxProperties: 64
                       description: "More labels of the EtcdSnapshots. At most 64. The labels of the operator are reserved. Default: none."
                       x-kubernetes-validations:
-                        - rule: self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by', 'app.kubernetes.io/instance', 'argocd.argoproj.io/instance']))
+                        - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (self.all(k, !k.startsWith('etcdoperator.dev/') && !(k in ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by', 'app.kubernetes.io/instance', 'argocd.argoproj.io/instance'])))
                           message: "template.labels must not contain etcdoperator.dev/ names, app.kubernetes.io/name or managed-by, nor an instance label: Argo CD would delete the EtcdSnapshots"
+                          optionalOldSelf: true
                         - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: template.labels must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
                     annotations:
@@ -218,8 +219,9 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches('^[A-Za-z0-9_.=-]+(/[A-Za-z0-9_.=-]+)*$')
                                   message: prefix must be names with / between them, such as production/etcd
-                                - rule: "!self.matches('(^|/)[.][.]?(/|$)')"
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!self.matches('(^|/)[.][.]?(/|$)'))
                                   message: prefix must not have . or .. as a name
+                                  optionalOldSelf: true
                             s3:
                               description: A bucket of Amazon S3, or of another store with the same API.
                               type: object

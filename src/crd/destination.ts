@@ -1,7 +1,7 @@
 // The schema of a destination: where snapshots are kept. A union with the discriminator `type`.
 import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
-import { choice, flag, object, text } from './schema.ts';
+import { choice, flag, object, text, unlessStored } from './schema.ts';
 
 const credentials = (keys: string) =>
   Type.Optional(
@@ -60,7 +60,7 @@ export const destination = object(
         rules: [
           { rule: "self.matches('^[A-Za-z0-9_.=-]+(/[A-Za-z0-9_.=-]+)*$')", message: messages.storePrefix },
           // Stores shorten such a path. The snapshot then has another name, and nothing finds it again.
-          { rule: "!self.matches('(^|/)[.][.]?(/|$)')", message: messages.storePrefixDots },
+          unlessStored({ rule: "!self.matches('(^|/)[.][.]?(/|$)')", message: messages.storePrefixDots }),
         ],
       }),
     ),

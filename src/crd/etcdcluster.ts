@@ -14,7 +14,7 @@ import { pod } from './pod.ts';
 import { quorumLossSpec } from './quorum-loss.ts';
 import { resources } from './resources.ts';
 import { restore } from './restore.ts';
-import { choice, flag, integer, object, text, type Rule } from './schema.ts';
+import { choice, flag, integer, object, text, unlessStored, type Rule } from './schema.ts';
 import { service } from './service.ts';
 import { status, type EtcdClusterStatus } from './status.ts';
 import { storage, storageChanges } from './storage.ts';
@@ -82,7 +82,7 @@ const spec = object(
   {
     size: integer(
       'Number of voting members: 0, 1, 3, 5, 7 or 9. 3 members tolerate the loss of 1, and 5 the loss of 2. 0 hibernates the cluster: the operator deletes the Pods and keeps the PVCs. Any other number wakes the cluster. Default: 3.',
-      { default: 3, rules: [{ rule: `self in [${sizes.join(', ')}]`, message: messages.size }] },
+      { default: 3, rules: [unlessStored({ rule: `self in [${sizes.join(', ')}]`, message: messages.size })] },
     ),
     version: Type.Optional(version),
     image,

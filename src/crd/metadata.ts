@@ -2,7 +2,7 @@
 // Build time only: metadata-problems.ts repeats the checks for specs that admission did not see.
 import type { TUnsafe } from '@sinclair/typebox';
 import { patterns, reservedLabels, reservedPrefix } from './patterns.ts';
-import { strings } from './schema.ts';
+import { strings, unlessStored } from './schema.ts';
 
 /** The messages for a reserved name, and for an invalid one. */
 interface Says {
@@ -21,7 +21,7 @@ export function labels(
   const ours = [...reservedLabels, ...others].map((name) => `'${name}'`).join(', ');
   return strings(`${description} At most 64. The labels of the operator are reserved. Default: none.`, {
     rules: [
-      { rule: `self.all(k, !k.startsWith('${reservedPrefix}') && !(k in [${ours}]))`, message: reserved },
+      unlessStored({ rule: `self.all(k, !k.startsWith('${reservedPrefix}') && !(k in [${ours}]))`, message: reserved }),
       { rule: `self.all(k, ${isName} && self[k].matches('${patterns.labelValue}'))`, message: form },
     ],
   });

@@ -8,6 +8,15 @@ export interface Rule {
   readonly rule: string;
   readonly message: string;
   readonly fieldPath?: string;
+  readonly optionalOldSelf?: true;
+}
+
+/**
+ * For a rule that is stricter than an earlier CRD: a stored value passes until it changes. Before 1.33, Kubernetes checks the rules of the spec
+ * at each write of the status, and an operator that cannot write the status repairs nothing. Items of a list without keys have no stored value.
+ */
+export function unlessStored({ rule, ...rest }: Rule): Rule {
+  return { rule: `(oldSelf.hasValue() && oldSelf.value() == self) || (${rule})`, ...rest, optionalOldSelf: true };
 }
 
 /** Properties that all fields can have. */
@@ -95,12 +104,13 @@ export function list<S extends TSchema>(
   items: S,
   maxItems: number,
   keys: readonly string[] = [],
+  options: Options = {},
 ): TUnsafe<Static<S>[]> {
   const kind =
     keys.length > 0
       ? { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': [...keys] }
       : { 'x-kubernetes-list-type': 'atomic' };
-  return Type.Unsafe<Static<S>[]>({ type: 'array', items, maxItems, description, ...kind });
+  return Type.Unsafe<Static<S>[]>({ type: 'array', items, maxItems, ...keywords(description, options), ...kind });
 }
 
 /** A type of Kubernetes that we copy unchanged. The API server checks it when the operator creates the Pod. */

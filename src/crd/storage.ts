@@ -3,15 +3,15 @@ import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { annotations, labels } from './metadata.ts';
 import { instanceLabels, reservedOnClaims } from './patterns.ts';
-import { choice, object, quantity, text, type Rule } from './schema.ts';
+import { choice, object, quantity, text, unlessStored, type Rule } from './schema.ts';
 
 const keeping = ['Retain', 'Delete'] as const;
 
 const sizeRules: readonly Rule[] = [
-  {
+  unlessStored({
     rule: "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0",
     message: messages.storageSize,
-  },
+  }),
 ];
 
 const [now, before] = ['self.spec.storage', 'oldSelf.spec.storage'];

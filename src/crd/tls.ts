@@ -2,7 +2,7 @@
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { neededCipher, patterns } from './patterns.ts';
-import { choice, flag, list, object, text } from './schema.ts';
+import { choice, flag, list, object, text, unlessStored } from './schema.ts';
 
 export const inSecret = (description: string, key: string) =>
   object(description, {
@@ -71,11 +71,14 @@ const client = object(
     extraNames: Type.Optional(
       list(
         'More DNS names and IP addresses for the certificate of the members, for example of a load balancer. Default: none.',
-        text('A DNS name or an IP address.', {
-          maxLength: 253,
-          rules: [{ rule: `self.matches('${patterns.serverName}')`, message: messages.serverName }],
-        }),
+        text('A DNS name or an IP address.', { maxLength: 253 }),
         32,
+        [],
+        {
+          rules: [
+            unlessStored({ rule: `self.all(n, n.matches('${patterns.serverName}'))`, message: messages.serverName }),
+          ],
+        },
       ),
     ),
   },
@@ -143,11 +146,11 @@ export const tls = object(
         message: messages.cipherSuites,
         fieldPath: '.cipherSuites',
       },
-      {
+      unlessStored({
         rule: `!has(self.cipherSuites) || '${neededCipher}' in self.cipherSuites`,
         message: messages.neededCipher,
         fieldPath: '.cipherSuites',
-      },
+      }),
       {
         rule: `!self.duration.matches('${patterns.hours}') || (duration(self.duration) >= duration('24h') && duration(self.duration) <= duration('17520h'))`,
         message: messages.certificateDuration,

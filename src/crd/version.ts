@@ -2,14 +2,14 @@
 import { minors } from '../etcd/versions.ts';
 import { messages, tooOld } from './messages.ts';
 import { versionPattern } from './patterns.ts';
-import { text, type Rule } from './schema.ts';
+import { text, unlessStored, type Rule } from './schema.ts';
 
 const rules: readonly Rule[] = [
   { rule: `self.matches('${versionPattern}')`, message: messages.version },
   ...Object.values(minors).map(({ oldest, newest }) => {
     const [major, minor, patch] = oldest.split('.');
     const older = `self.startsWith('${major}.${minor}.') && int(self.split('.')[2]) < ${patch}`;
-    return { rule: `!self.matches('${versionPattern}') || !(${older})`, message: tooOld(newest) };
+    return unlessStored({ rule: `!self.matches('${versionPattern}') || !(${older})`, message: tooOld(newest) });
   }),
 ];
 

@@ -5,8 +5,9 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { messages } from '../../src/crd/messages.ts';
+import { messages, tooOld } from '../../src/crd/messages.ts';
 import { etcdClusterCrd } from '../../tools/generate/crds.ts';
+import type { Written } from '../support/cluster-specs.ts';
 import { clusters, eventually, startCrdGround, strict, told, type CrdGround } from '../support/crd-ground.ts';
 
 let ground: CrdGround;
@@ -257,18 +258,40 @@ describe('status', () => {
 });
 
 describe('an object that an older CRD let through', () => {
-  afterAll(() => ground.install(etcdClusterCrd()));
+  const backup = (prefix: string) => ({ backup: { destination: { type: 'S3', s3: { bucket: 'backups' }, prefix } } });
+  const names = (name: string) => ({ tls: { client: { extraNames: [name] } } });
+  const suites = (suite: string) => ({ tls: { cipherSuites: [`TLS_ECDHE_${suite}`] } });
+  const label = (value: string | null) => ({ storage: { claimLabels: { 'argocd.argoproj.io/instance': value } } });
+  const volume = (size: string) => ({ storage: { size } });
+  const version = (patch: string) => ({ version: patch });
+  /** The stored value, another wrong value, a right one, and the refusal. */
+  const cases: readonly (readonly [string, Written, Written, Written, string])[] = [
+    ['an even size', { size: 2 }, { size: 4 }, { size: 5 }, messages.size],
+    ['an early patch', version('3.4.3'), version('3.4.4'), version('3.4.31'), tooOld('3.4.4')],
+    ['a tiny volume', volume('8'), volume('9'), volume('8Gi'), messages.storageSize],
+    ['a reserved label', label('a'), label('b'), label(null), messages.claimLabels],
+    ['dots as a prefix', backup('a/..'), backup('b/..'), backup('a'), messages.storePrefixDots],
+    ['a wrong address', names('10.0.0.256'), names('10.0.0.257'), names('10.0.0.1'), messages.serverName],
+    [
+      'too few cipher suites',
+      suites('RSA_WITH_AES_128_GCM_SHA256'),
+      suites('RSA_WITH_AES_256_GCM_SHA384'),
+      suites('ECDSA_WITH_AES_128_GCM_SHA256'),
+      messages.neededCipher,
+    ],
+  ];
 
-  test('is still reported on, and can be mended', async () => {
+  test.each(cases)('with %s is still reported on, and can be mended', async (_, stored, wrong, right, refusal) => {
     await ground.install(withoutRules(etcdClusterCrd()));
-    expect((await eventually(() => ground.create({ size: 2 }), 201)).message).toBe('');
+    const created = await eventually(() => ground.create(stored), 201);
     await ground.install(etcdClusterCrd());
-    // The API server can still use the old rules. Later, it refuses a wrong value only if the value changes.
-    let size = 2;
-    const changed = () => ground.change({ size: (size = 6 - size) });
-    expect(told(await eventually(changed, 422))).toEqual([messages.size]);
+    expect(created.message).toBe('');
+    // The API server uses the old rules for another moment.
+    expect(told(await eventually(() => ground.create(stored, 'new', 'dryRun=All'), 422))).toEqual([refusal]);
     expect((await ground.report({ observedGeneration: 1, bootstrap: bootstrap('3.6.16') })).message).toBe('');
-    expect((await ground.change({ size: 5 })).message).toBe('');
+    expect((await ground.change({ paused: true })).message).toBe('');
+    expect(told(await ground.change(wrong))).toEqual([refusal]);
+    expect((await ground.change(right)).message).toBe('');
   });
 });
 
