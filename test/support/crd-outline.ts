@@ -1,0 +1,96 @@
+// What manifests and scripts rely on in a CRD, without the texts for people, and what a later CRD breaks of it.
+import { isDeepStrictEqual } from 'node:util';
+import { parse } from 'yaml';
+import { unlessStored, type Rule } from '../../src/crd/schema.ts';
+
+export type Keywords = Readonly<Record<string, unknown>>;
+
+/** A field, a column, a version or the names of a kind. */
+export type Part = readonly [place: string, keywords: Keywords];
+
+interface Schema extends Keywords {
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly items?: Schema;
+  readonly additionalProperties?: Schema;
+  readonly 'x-kubernetes-validations'?: readonly Rule[];
+}
+
+interface Version {
+  readonly name: string;
+  readonly schema: { readonly openAPIV3Schema: Schema };
+  readonly additionalPrinterColumns: readonly { readonly name: string }[];
+}
+
+/** `text`: a file of manifests/crd. */
+export function outlineOf(text: string): Part[] {
+  const { versions, names, ...others }: { versions: Version[]; names: Keywords } = parse(text).spec;
+  const parts = versions.flatMap(({ name, schema, additionalPrinterColumns: columns, ...rest }): Part[] => [
+    [`version ${name}`, rest],
+    ...columns.map(({ name: title, ...column }): Part => [
+      `${name} column ${title}`,
+      { ...column, description: undefined },
+    ]),
+    ...fieldsOf(name, schema.openAPIV3Schema),
+  ]);
+  return [['names', { ...others, ...names }], ...parts];
+}
+
+function fieldsOf(path: string, schema: Schema): Part[] {
+  const { properties = {}, items, additionalProperties: values, description: _, ...own } = schema;
+  const { 'x-kubernetes-validations': rules, ...keywords } = own;
+  return [
+    [path, { ...keywords, rules: rules?.map(({ rule }) => rule) }],
+    ...Object.entries(properties).flatMap(([name, field]) => fieldsOf(`${path}.${name}`, field)),
+    ...(items === undefined ? [] : fieldsOf(`${path}[]`, items)),
+    ...(values === undefined ? [] : fieldsOf(`${path}.*`, values)),
+  ];
+}
+
+/** One line for each part that is gone, and for each keyword that is stricter or has another meaning. */
+export function breaks(released: readonly Part[], today: readonly Part[]): string[] {
+  const parts = new Map(today);
+  return released.flatMap(([place, before]) => {
+    const now = parts.get(place);
+    if (now === undefined) return [`${place}: gone`];
+    return Object.keys({ ...before, ...now })
+      .filter((keyword) => !(allowed[keyword] ?? isDeepStrictEqual)(before[keyword], now[keyword]))
+      .map((keyword) => `${place}: ${keyword}`);
+  });
+}
+
+type Allows = (before: unknown, now: unknown) => boolean;
+
+const listOf = (value: unknown): string[] => (Array.isArray(value) ? value.map(String) : []);
+const isObject = (value: unknown): value is Keywords =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const moreItems: Allows = (before, now) => listOf(before).every((item) => listOf(now).includes(item));
+const moreFields: Allows = (before, now) =>
+  isObject(before) && isObject(now)
+    ? Object.keys(before).every((name) => moreFields(before[name], now[name]))
+    : isDeepStrictEqual(before, now);
+const higher: Allows = (before = Infinity, now = Infinity) => Number(now) >= Number(before);
+const lower: Allows = (before = -Infinity, now = -Infinity) => Number(now) <= Number(before);
+const sameOrNone: Allows = (before, now) => now === undefined || now === before;
+
+const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.split('RULE');
+
+/** Each other keyword must stay as it is. */
+const allowed: Readonly<Record<string, Allows>> = {
+  shortNames: moreItems,
+  categories: moreItems,
+  subresources: moreFields,
+  default: moreFields,
+  enum: (before, now) => now === undefined || (before !== undefined && moreItems(before, now)),
+  required: (before, now) => moreItems(now, before),
+  pattern: sameOrNone,
+  format: sameOrNone,
+  maximum: higher,
+  maxLength: higher,
+  maxItems: higher,
+  maxProperties: higher,
+  minimum: lower,
+  minLength: lower,
+  // We cannot tell whether a changed rule is stricter, so each one counts as stricter.
+  rules: (before, now) => listOf(now).every((rule) => listOf(before).includes(rule) || rule.startsWith(storedPasses)),
+};
