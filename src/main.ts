@@ -18,7 +18,7 @@ import { monotonicClock } from './kube/clock.ts';
 import { createEventRecorder } from './kube/events.ts';
 import { lead, type Leadership } from './kube/lease.ts';
 import { NamespaceLeases } from './kube/namespace-leases.ts';
-import { ConfigError, readConfig, type Config } from './process/config.ts';
+import { answerTo, ConfigError, readConfig, type Config } from './process/config.ts';
 import { checkPage, serve, type Pages } from './process/http.ts';
 import { InstalledCRDs } from './process/installed-crds.ts';
 import { createLog, onceUntilItChanges, whyFields, type Logger } from './process/log.ts';
@@ -49,7 +49,7 @@ async function main(): Promise<void> {
     userAgent: 'etcd-operator',
     observeCall: metrics.kubeRequest,
     ...(config.kubeconfig === undefined ? {} : { kubeConfig: config.kubeconfig }),
-  });
+  }).catch(refuseKubeconfig);
   const crds = new InstalledCRDs({ kube, clock: monotonicClock, say: crdsTo(log), onLook: metrics.outdatedCRDs });
   const stopping = new AbortController();
   const checking = crds.check(stopping.signal);
@@ -64,6 +64,12 @@ async function main(): Promise<void> {
   await Promise.all([running.stop(), checking]);
   log.info('stopped');
   process.exit(0);
+}
+
+function refuseKubeconfig(error: unknown): never {
+  // The other lines of a YAML error quote the file, which has credentials.
+  const [why = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
+  throw new ConfigError(`${why}. Set KUBECONFIG or --kubeconfig to the kubeconfig of your cluster.`, { cause: error });
 }
 
 const crdsTo =
@@ -222,7 +228,9 @@ const ended = (): Promise<string> =>
   });
 
 try {
-  await main();
+  const answer = answerTo(process.argv.slice(2));
+  if (answer === undefined) await main();
+  else process.stdout.write(answer);
 } catch (error) {
   if (!(error instanceof ConfigError)) throw error;
   process.stderr.write(`etcd-operator: ${error.message}\n`);

@@ -3,12 +3,19 @@
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { Access } from './request-access.ts';
 
+/** Without a file, client-node invents one of these contexts. No request to their servers can succeed. */
+const invented: Readonly<Record<string, string>> = {
+  'loaded-context': 'http://localhost:8080',
+  inClusterContext: 'https://undefined:undefined',
+};
+
 export function kubeConfigAccess(path: string | undefined): Access {
   const config = new KubeConfig();
   if (path === undefined) config.loadFromDefault();
   else config.loadFromFile(path);
   const cluster = config.getCurrentCluster();
   if (cluster === null) throw new Error(`${path ?? 'the kubeconfig'}: no cluster: set its current-context`);
+  if (invented[config.currentContext] === cluster.server) throw new Error('there is no kubeconfig');
   return {
     server: cluster.server,
     isProxied: cluster.proxyUrl !== undefined,

@@ -4,6 +4,7 @@ import type { Command, Option } from './command.ts';
 import { commands } from './commands.ts';
 import { Complaint, Kubectl } from './kubectl.ts';
 import { table } from '../explain/table.ts';
+import { operatorVersion } from '../version.ts';
 
 /** kubectl has the same options, and gets them as they are. */
 const ofKubectl: Readonly<Record<string, Option>> = {
@@ -17,8 +18,7 @@ export async function run(args: readonly string[], say: (text: string) => void):
   const [name = 'help', ...rest] = args;
   const command = commands[name];
   if (command === undefined) {
-    if (!['help', '--help', '-h'].includes(name)) throw new Complaint(`There is no command ${name}.\n${overview()}`);
-    say(overview());
+    say(answerTo(name));
     return 0;
   }
   const { values, positionals: words } = parsed(name, command, rest);
@@ -32,6 +32,13 @@ export async function run(args: readonly string[], say: (text: string) => void):
     values[option] === undefined ? [] : [`--${option}=${String(values[option])}`],
   );
   return (await command.run({ kubectl: new Kubectl(place), words, options: values, say })) ?? 0;
+}
+
+/** For a first word that is no command. */
+function answerTo(word: string): string {
+  if (word === '--version') return `kubectl-etcdc ${operatorVersion}\n`;
+  if (['help', '--help', '-h'].includes(word)) return overview();
+  throw new Complaint(`There is no command ${word}.\n${overview()}`);
 }
 
 function parsed(name: string, { options = {} }: Command, args: readonly string[]) {
@@ -51,7 +58,7 @@ Usage: kubectl etcdc COMMAND
 
 ${table(Object.entries(commands).map(([name, { usage = '', does = '' } = {}]) => [`  ${name} ${usage}`, does])).join('\n')}
 
-Each command has --help.
+Each command has --help. --version shows the version of the plugin.
 `;
 
 const helpOf = (name: string, { usage, does, options = {} }: Command): string => `${does}.

@@ -3,6 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { minors, unsupportedVersion } from '../etcd/versions.ts';
+import { table } from '../explain/table.ts';
+import { operatorVersion } from '../version.ts';
 import type { Settings } from './settings.ts';
 
 export interface Config {
@@ -34,19 +36,49 @@ export class ConfigError extends Error {
 }
 
 const options = {
-  kubeconfig: { type: 'string' },
-  'watch-namespaces': { type: 'string', default: '' },
-  'default-version': { type: 'string', default: minors['3.6'].newest },
-  'cluster-domain': { type: 'string', default: '' },
-  'etcd-image-repository': { type: 'string', default: 'gcr.io/etcd-development/etcd' },
-  'etcd-image-pull-secrets': { type: 'string', default: '' },
-  'lease-namespace': { type: 'string', default: '' },
-  'lease-name': { type: 'string', default: 'etcd-operator' },
-  'metrics-address': { type: 'string', default: ':8080' },
-  'health-address': { type: 'string', default: ':8081' },
-  'debug-address': { type: 'string', default: '127.0.0.1:8082' },
-  'log-level': { type: 'string', default: 'info' },
+  kubeconfig: { type: 'string', does: 'the path of the kubeconfig. Default: as kubectl, or the ServiceAccount' },
+  'watch-namespaces': { type: 'string', default: '', does: 'namespaces, separated by commas. Default: all' },
+  'default-version': { type: 'string', default: minors['3.6'].newest, does: 'the etcd version of new clusters' },
+  'cluster-domain': {
+    type: 'string',
+    default: '',
+    does: 'the DNS domain. Default: from /etc/resolv.conf, else cluster.local',
+  },
+  'etcd-image-repository': { type: 'string', default: 'gcr.io/etcd-development/etcd', does: 'the image of etcd' },
+  'etcd-image-pull-secrets': { type: 'string', default: '', does: 'names of Secrets, separated by commas' },
+  'lease-namespace': {
+    type: 'string',
+    default: '',
+    does: 'where the Lease is. Default: POD_NAMESPACE, else etcd-operator-system',
+  },
+  'lease-name': { type: 'string', default: 'etcd-operator', does: 'the name of the Lease' },
+  'metrics-address': { type: 'string', default: ':8080', does: 'for /metrics' },
+  'health-address': { type: 'string', default: ':8081', does: 'for /healthz and /readyz' },
+  'debug-address': { type: 'string', default: '127.0.0.1:8082', does: 'for /explain and /observed' },
+  'log-level': { type: 'string', default: 'info', does: 'from fatal to trace, or silent' },
+  help: { type: 'boolean', short: 'h', does: 'shows this text' },
+  version: { type: 'boolean', does: 'shows the version of the operator' },
 } as const;
+
+/** The text for --help or --version. Undefined if the operator should start. Throws a ConfigError. */
+export function answerTo(args: readonly string[]): string | undefined {
+  const { help, version } = parse(args);
+  if (help === true) return usage();
+  return version === true ? `etcd-operator ${operatorVersion}\n` : undefined;
+}
+
+function usage(): string {
+  const rows = Object.entries(options).map(([name, option]) => [
+    `  --${name}${option.type === 'string' ? '=…' : ''}`,
+    'default' in option && option.default !== '' ? `${option.does}. Default: ${option.default}` : option.does,
+  ]);
+  return `Runs etcd clusters on Kubernetes. The operator needs its CRDs, and a route to the addresses of Pods.
+
+Usage: etcd-operator [FLAGS]
+
+${table(rows).join('\n')}
+`;
+}
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

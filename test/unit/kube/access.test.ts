@@ -1,4 +1,5 @@
 // How the operator finds and authenticates at the apiserver: as a Pod without client-node, else by a kubeconfig.
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -50,6 +51,13 @@ describe('in a Pod', () => {
     await (await loadAccess(path, inPod, folder)).authenticate(options);
     expect(options.headers).toMatchObject({ Authorization: 'Bearer of-the-file' });
   });
+});
+
+test('without any kubeconfig, no server is guessed', () => {
+  // client-node reads the environment of the process.
+  const code = "import { loadAccess } from './src/kube/access.ts'; await loadAccess();";
+  const { stderr } = spawnSync(process.execPath, ['--eval', code], { env: { HOME: folder }, encoding: 'utf8' });
+  expect(stderr).toContain('Error: there is no kubeconfig');
 });
 
 test('a kubeconfig without a cluster is refused with its path', async () => {
