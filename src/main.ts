@@ -173,10 +173,11 @@ function start({ config, log, metrics, kube }: Process, etcd: Etcd, { leadership
 }
 
 /** Agents run in the image of the operator. So Node and the agent are where they are in this process. */
-const agentsOf = ({ ownPod, settings }: Config): AgentSource => ({
+const agentsOf = ({ ownPod, agentImage, settings }: Config): AgentSource => ({
   command: [process.execPath, ...process.execArgv, join(import.meta.dirname, 'agent.js')],
   pullSecrets: settings.etcdImagePullSecrets,
   ...(ownPod === undefined ? {} : { ownPod }),
+  ...(agentImage === undefined ? {} : { image: agentImage }),
 });
 
 const etcdClient = ({ etcdCall: observeCall }: Metrics, kube: KubeClient) =>

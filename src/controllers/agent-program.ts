@@ -8,7 +8,9 @@ import type { Program } from './agent-container.ts';
 export interface AgentSource {
   /** The Pod of this operator. Absent if it does not run in a Pod. */
   readonly ownPod?: Required<Name>;
-  /** Runs an agent in the image of the operator. */
+  /** The image of this operator, if the user names it. */
+  readonly image?: string;
+  /** Runs an agent in the image of `ownPod`. */
   readonly command: readonly string[];
   readonly pullSecrets: readonly string[];
 }
@@ -16,14 +18,18 @@ export interface AgentSource {
 /** Undefined if the operator does not know its own image. */
 export async function programOf(
   kube: Kube,
-  { ownPod, command, pullSecrets }: AgentSource,
+  { ownPod, image, command, pullSecrets }: AgentSource,
 ): Promise<Program | undefined> {
+  if (image !== undefined) return { image, command: releasedCommand, pullSecrets };
   const pod = ownPod === undefined ? undefined : await orUnknown(kube.get(pods, ownPod));
   const containers = pod?.spec?.containers ?? [];
   const own = containers.find(({ name }) => name === operatorContainer) ?? containers[0];
   if (own?.image === undefined) return undefined;
   return withoutUndefined<Program>({ image: own.image, pullPolicy: own.imagePullPolicy, command, pullSecrets });
 }
+
+/** Runs an agent in the image of a release. A test compares it with this image. */
+const releasedCommand = ['/nodejs/bin/node', '--max-semi-space-size=2', '/app/agent.js'];
 
 /** As the manifests and the chart name it. Other tools add containers. */
 const operatorContainer = 'operator';

@@ -19,6 +19,8 @@ export interface Config {
   readonly healthAddress: Address;
   /** The Pod of this process. Absent outside of a Pod. */
   readonly ownPod?: { readonly namespace: string; readonly name: string };
+  /** Absent: the image of its own Pod. */
+  readonly agentImage?: string;
   /** For the debug pages. By default on loopback. */
   readonly debugAddress: Address;
   readonly logLevel: string;
@@ -46,6 +48,11 @@ const options = {
   },
   'etcd-image-repository': { type: 'string', default: 'gcr.io/etcd-development/etcd', does: 'the image of etcd' },
   'etcd-image-pull-secrets': { type: 'string', default: '', does: 'names of Secrets, separated by commas' },
+  'agent-image': {
+    type: 'string',
+    default: '',
+    does: 'the image of this operator, for snapshots and restores. Default: as its Pod',
+  },
   'lease-namespace': {
     type: 'string',
     default: '',
@@ -108,6 +115,7 @@ export function readConfig(
     debugAddress: address('debug-address', flags['debug-address']),
     logLevel: level(flags['log-level']),
     ...podOf(environment),
+    ...(flags['agent-image'] === '' ? {} : { agentImage: flags['agent-image'] }),
     ...(flags.kubeconfig === undefined ? {} : { kubeconfig: flags.kubeconfig }),
   };
 }

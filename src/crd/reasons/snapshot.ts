@@ -60,7 +60,7 @@ export const snapshotReasons = {
   ),
   UnknownImage: person(
     'The operator does not know its own image, and cannot start agents.',
-    'Run the operator in a Pod with the variables POD_NAME and POD_NAMESPACE, and allow it to read this Pod. The manifests and the chart do both.',
+    'Run the operator in a Pod with the variables POD_NAME and POD_NAMESPACE, and allow it to read this Pod. The manifests and the chart do both. Outside of a Pod, set `--agent-image`.',
   ),
   SnapshotFailed: person(
     'The snapshot was not complete before its `timeout`.',

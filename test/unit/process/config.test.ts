@@ -54,7 +54,9 @@ describe('flags', () => {
       '--default-version=3.7.3',
       '--health-address=[::1]:9',
       '--cluster-domain=x.y',
+      '--agent-image=operator:1',
     );
+    expect(config.agentImage).toBe('operator:1');
     expect(config.watchNamespaces).toEqual(['a', 'b']);
     expect(config.settings).toMatchObject({ defaultVersion: '3.7.3', clusterDomain: 'x.y' });
     expect(config.healthAddress).toEqual({ host: '::1', port: 9 });

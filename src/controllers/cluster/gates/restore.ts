@@ -151,7 +151,8 @@ function noSnapshot(purpose: Purpose, { unclear }: RestoreSource): Held {
 /** The agents run in the image of the operator. */
 export const unknownImage = (impact: string, lacks: Lacks): Held =>
   stalled('UnknownImage', `${impact}: the operator does not know its own image, and cannot restore data.`, {
-    action: 'Run the operator with the variables POD_NAME and POD_NAMESPACE, and allow it to read its Pod.',
+    action:
+      'Run the operator with the variables POD_NAME and POD_NAMESPACE, and allow it to read its Pod. Outside of a Pod, set --agent-image.',
     lacks,
   });
 
