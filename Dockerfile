@@ -4,7 +4,7 @@
 FROM --platform=$BUILDPLATFORM docker.io/library/node:24-bookworm-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
-RUN npm ci
+RUN npm ci --ignore-scripts
 COPY LICENSE tsconfig.json ./
 COPY src ./src
 COPY tools/versions.json ./tools/versions.json

@@ -1,4 +1,5 @@
 // The operator: reads its flags, serves health and metrics, and works while it holds the Lease. After SIGTERM it finishes the running passes.
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentSource } from './controllers/agent-program.ts';
 import { startCertificates } from './controllers/certificates/controller.ts';
@@ -50,7 +51,13 @@ async function main(): Promise<void> {
     observeCall: metrics.kubeRequest,
     ...(config.kubeconfig === undefined ? {} : { kubeConfig: config.kubeconfig }),
   }).catch(refuseKubeconfig);
-  const crds = new InstalledCRDs({ kube, clock: monotonicClock, say: crdsTo(log), onLook: metrics.outdatedCRDs });
+  const crds = new InstalledCRDs({
+    kube,
+    clock: monotonicClock,
+    folder: crdFolder(),
+    say: crdsTo(log),
+    onLook: metrics.outdatedCRDs,
+  });
   const stopping = new AbortController();
   const checking = crds.check(stopping.signal);
   const running = work({ config, log, metrics, kube });
@@ -70,6 +77,12 @@ function refuseKubeconfig(error: unknown): never {
   // The other lines of a YAML error quote the file, which has credentials.
   const [why = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
   throw new ConfigError(`${why}. Set KUBECONFIG or --kubeconfig to the kubeconfig of your cluster.`, { cause: error });
+}
+
+/** The checkout and the npm package have the CRDs, and the image does not. */
+function crdFolder(): string | undefined {
+  const folder = join(import.meta.dirname, '../manifests/crd');
+  return existsSync(folder) ? folder : undefined;
 }
 
 const crdsTo =

@@ -12,6 +12,8 @@ import { onceUntilItChanges } from './log.ts';
 export interface Options {
   readonly kube: Kube;
   readonly clock: Clock;
+  /** Where the user finds the CRDs of this version. Default: as in a checkout. */
+  readonly folder?: string | undefined;
   readonly say: (level: 'info' | 'warn', why: string) => void;
   /** Called with the number of CRDs that are missing or older. */
   readonly onLook: (lacking: number) => void;
@@ -50,7 +52,7 @@ export class InstalledCRDs {
 
   #note(lacking: readonly string[]): void {
     this.#options.onLook(lacking.length);
-    this.#trouble = lacking.length === 0 ? undefined : `${lacking.join('; ')}. ${advice}`;
+    this.#trouble = lacking.length === 0 ? undefined : `${lacking.join('; ')}. ${advice(this.#options.folder)}`;
   }
 
   async #lacking(): Promise<readonly string[]> {
@@ -67,5 +69,5 @@ export class InstalledCRDs {
 /** People often apply CRDs and operator together, in any order. */
 const againMs = 2_000;
 
-const advice =
-  'Apply the CRDs of this version: `kubectl apply --server-side -k manifests/crd`, or `helm upgrade` with crds.enabled.';
+const advice = (folder = 'manifests/crd'): string =>
+  `Apply the CRDs of this version: \`kubectl apply --server-side -k ${folder}\`, or \`helm upgrade\` with crds.enabled.`;

@@ -12,11 +12,14 @@ import { Refusal } from './refusal.mjs';
  * @typedef {{ packages?: Record<string, { version?: string, optional?: boolean }> }} Lockfile
  */
 
+/** An npm that started us passes its own options on, such as those of `npm install --global` or `npm pack --dry-run`. */
+const here = ['--no-global', '--location=project', '--no-dry-run', '--include=dev'];
+
 export function installModules() {
   if (modulesInstalled()) return;
   console.error('installing the npm packages of package-lock.json');
   const [program, ...first] = npmCommand();
-  const { status, error } = spawnSync(program, [...first, 'ci', '--loglevel=error'], {
+  const { status, error } = spawnSync(program, [...first, 'ci', '--loglevel=error', ...here], {
     cwd: checkout,
     stdio: ['ignore', 2, 2],
   });

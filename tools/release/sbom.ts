@@ -27,7 +27,7 @@ export interface BaseImage {
 /** The packages are named by their folders. */
 export async function billOfMaterials(packages: readonly string[], base: BaseImage): Promise<object> {
   const [npm, ...first] = npmCommand();
-  const args = [...first, 'sbom', '--sbom-format=cyclonedx', '--package-lock-only', '--omit=dev'];
+  const args = [...first, 'sbom', '--sbom-format=cyclonedx', '--package-lock-only', '--include=dev'];
   const bill: Bill = JSON.parse(await exec(npm, args, { cwd: checkout }));
   return restricted(bill, await Promise.all(packages.map(idOf)), base);
 }
@@ -40,6 +40,9 @@ async function idOf(folder: string): Promise<string> {
   return `${manifest.name}@${manifest.version}`;
 }
 
+/** The libraries of the agent are `devDependencies`, so npm marks them as optional and for development. The image needs them. */
+const asRequired = (component: Component): Component => ({ ...component, scope: 'required', properties: [] });
+
 /** Without the parts of npm's document that differ from run to run: a time, a random number, and the name of the folder. */
 export function restricted(bill: Bill, packages: readonly string[], { name, digest }: BaseImage): Bill {
   const { component } = bill.metadata;
@@ -49,7 +52,7 @@ export function restricted(bill: Bill, packages: readonly string[], { name, dige
     bomFormat: bill.bomFormat,
     specVersion: bill.specVersion,
     metadata: { component: { ...component, type: 'application', name: 'etcd-operator' } },
-    components: [baseImage, ...bill.components.filter((one) => included.has(one['bom-ref']))],
+    components: [baseImage, ...bill.components.filter((one) => included.has(one['bom-ref'])).map(asRequired)],
     dependencies: bill.dependencies
       .filter(({ ref }) => included.has(ref))
       .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn.filter((one) => included.has(one)) })),

@@ -58,7 +58,7 @@ const ofOthers =
 export function placeOf({ text }: Command): Place {
   if (/^(npm (run|test)|kubectl etcdc)\b/.test(text)) return 'help';
   const verb = /^(?:\w+=\$\()?kubectl (?:-n \S+ )?(\S+)/.exec(text)?.[1];
-  if (verb === undefined || ofOthers.test(text)) return 'elsewhere';
+  if (verb === undefined || ofOthers.test(text) || text.includes('$(npm root')) return 'elsewhere';
   return /^(exec|port-forward|rollout)$/.test(verb) || text.includes(' dist/') ? 'cluster' : 'api';
 }
 
@@ -67,6 +67,10 @@ export const notRun: Readonly<Record<string, string>> = {
   'helm ': 'test/contract/chart-install.test.ts installs, upgrades and uninstalls the chart from a folder',
   'npm ci': 'the first command of each fresh clone runs it',
   'npx jest ': 'runs a test itself',
+  'npm pack': 'test/contract/package.test.ts does the same',
+  'npm install --global ./': 'test/contract/package.test.ts does the same in a temporary folder',
+  'kubectl apply --server-side -k "$(npm root': 'test/contract/package.test.ts applies the same folders',
+  'etcd-operator ': 'runs until the user ends it. test/contract/package.test.ts does the same',
   'kind ': 'needs Docker',
   'minikube ': 'needs Docker',
   'ctr ': 'the local cluster imports the same archive with the same program',

@@ -64,7 +64,10 @@ describe('while Debian packages are installed', () => {
 describe('help', () => {
   const scripts: { scripts: Record<string, string> } = JSON.parse(readFileSync('package.json', 'utf8'));
 
-  test.each(Object.keys(scripts.scripts))('of %s says how, what it needs and shows examples', (command) => {
+  // Only npm itself runs `prepare`.
+  const commands = Object.keys(scripts.scripts).filter((name) => name !== 'prepare');
+
+  test.each(commands)('of %s says how, what it needs and shows examples', (command) => {
     if (!isCommand(command)) throw new Error(`${command} has no help`);
     const text = helpOf(command);
     for (const part of ['Usage: npm ', '\nNeeds\n', '\nExamples\n']) expect(text).toContain(part);

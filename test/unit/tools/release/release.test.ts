@@ -9,7 +9,7 @@ import { withAddresses, withImage } from '../../../../tools/release/chart.ts';
 import { krewManifest } from '../../../../tools/release/krew.ts';
 import { parseReleaseOptions } from '../../../../tools/release/options.ts';
 import { readReference } from '../../../../tools/release/reference.ts';
-import { restricted } from '../../../../tools/release/sbom.ts';
+import { billOfMaterials, restricted } from '../../../../tools/release/sbom.ts';
 import { smallBase } from '../../../support/registry.ts';
 
 const digest = `sha256:${'0'.repeat(64)}`;
@@ -151,6 +151,12 @@ describe('for a release on GitHub', () => {
   });
 });
 
+test('the bill of materials has the libraries of the agent, which the npm package leaves out', async () => {
+  expect(await billOfMaterials(['node_modules/age-encryption'], { name: 'base', digest })).toMatchObject({
+    components: [{ name: 'base' }, { name: 'age-encryption', scope: 'required', properties: [] }],
+  });
+}, 60_000);
+
 test('the bill of materials has only what is in the image, and nothing that changes from run to run', () => {
   const component = (name: string) => ({ 'bom-ref': `${name}@1.0.0`, name });
   const bill = {
@@ -167,7 +173,7 @@ test('the bill of materials has only what is in the image, and nothing that chan
     metadata: { component: { 'bom-ref': 'etcd-operator@1.0.0', name: 'etcd-operator', type: 'application' } },
     components: [
       { 'bom-ref': `gcr.io/base@${digest}`, type: 'container', name: 'gcr.io/base', version: digest },
-      component('pino'),
+      { ...component('pino'), scope: 'required', properties: [] },
     ],
     dependencies: [{ ref: 'etcd-operator@1.0.0', dependsOn: ['pino@1.0.0'] }],
   });

@@ -1,0 +1,40 @@
+// @ts-check
+// Compiles the two commands of the npm package into lib/. Node runs no TypeScript below node_modules.
+// Libraries stay outside: npm installs the `dependencies`.
+import { copyFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { checkout } from '../build/catalog.mjs';
+
+const commands = { 'etcd-operator': 'src/main.ts', 'kubectl-etcdc': 'src/plugin/main.ts' };
+
+/** @type {import('esbuild').BuildOptions} */
+const common = { absWorkingDir: checkout, bundle: true, packages: 'external', format: 'esm', platform: 'node' };
+
+export async function buildPackage() {
+  const lib = join(checkout, 'lib');
+  await rm(lib, { recursive: true, force: true });
+  await build({ ...common, target: 'node24', entryPoints: commands, outdir: lib, splitting: true });
+  for (const name of Object.keys(commands)) {
+    const stdin = { contents: starterOf(name), resolveDir: checkout };
+    await build({
+      ...common,
+      target: 'node20',
+      stdin,
+      external: [`../${name}.js`],
+      outfile: join(lib, `bin/${name}.js`),
+    });
+  }
+  // The starters read there which Node they can download.
+  await copyFile(join(checkout, 'tools/versions.json'), join(lib, 'versions.json'));
+}
+
+/**
+ * A file of its own, because an older Node cannot load the command.
+ * @param {string} name
+ */
+const starterOf = (name) => `#!/usr/bin/env node
+import { rerunWithNewNode } from './tools/preflight/node.mjs';
+await rerunWithNewNode();
+await import('../${name}.js');
+`;
