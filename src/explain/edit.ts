@@ -11,7 +11,7 @@ import type { Dump } from './dump.ts';
 import { explainPlan } from './explain.ts';
 import { forecast, type Forecast } from './forecast.ts';
 import { explainRules } from './rules.ts';
-import { indented, table } from './table.ts';
+import { indented, table } from '../values/table.ts';
 
 /** `edited`: the object as the API server would store it. */
 export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): string {

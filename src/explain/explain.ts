@@ -12,7 +12,7 @@ import { operatorVersion } from '../version.ts';
 import type { Dump } from './dump.ts';
 import { explainMembers } from './members.ts';
 import { explainRules } from './rules.ts';
-import { duration, indented, table } from './table.ts';
+import { duration, indented, table } from '../values/table.ts';
 
 export function explain({ operator, at, observed: o }: Dump): string {
   const { plan, answers } = explainRules(o);

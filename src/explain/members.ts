@@ -9,7 +9,7 @@ import type { PodFacts } from '../controllers/cluster/observed/pod.ts';
 import { memberStatuses } from '../controllers/cluster/report/members.ts';
 import type { MemberStatus } from '../crd/etcdcluster.ts';
 import { ticketKeys } from '../etcd/ticket.ts';
-import { indented, table } from './table.ts';
+import { indented, table } from '../values/table.ts';
 
 export function explainMembers(o: Observed): string[] {
   if (o.members.length === 0) return ['none'];

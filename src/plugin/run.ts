@@ -3,7 +3,7 @@ import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util';
 import type { Command, Option } from './command.ts';
 import { commands } from './commands.ts';
 import { Complaint, Kubectl } from './kubectl.ts';
-import { table } from '../explain/table.ts';
+import { table } from '../values/table.ts';
 import { operatorVersion } from '../version.ts';
 
 /** kubectl has the same options, and gets them as they are. */

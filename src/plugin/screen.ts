@@ -2,7 +2,7 @@
 import type { EtcdCluster, EtcdClusterStatus, MemberStatus } from '../crd/etcdcluster.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import { reasons, isReason } from '../crd/reasons.ts';
-import { indented, table } from '../explain/table.ts';
+import { indented, table } from '../values/table.ts';
 import { milliseconds } from '../values/time.ts';
 import { commandFor, keyOf } from './command.ts';
 import type { Sign } from './operator.ts';

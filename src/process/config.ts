@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { minors, unsupportedVersion } from '../etcd/versions.ts';
-import { table } from '../explain/table.ts';
+import { table } from '../values/table.ts';
 import { operatorVersion } from '../version.ts';
 import type { Settings } from './settings.ts';
 

@@ -6,7 +6,7 @@ import { wait, waitUntil } from '../../../src/controllers/cluster/gates/rule.ts'
 import { dumpOf, readDump } from '../../../src/explain/dump.ts';
 import { explain, explainPlan } from '../../../src/explain/explain.ts';
 import { explainRules } from '../../../src/explain/rules.ts';
-import { duration, table } from '../../../src/explain/table.ts';
+import { duration, table } from '../../../src/values/table.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { Service } from '../../../src/kube/objects.ts';
 import {
