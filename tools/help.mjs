@@ -266,9 +266,9 @@ Examples
     summary: 'proposes a new table of versions if etcd has newer patches',
     text: `Usage: npm run etcd-versions
 
-Compares src/etcd/versions.ts with the versions of etcd that Go lists, and says what to change and to
-run. The command changes no file. It names new minor versions and pre-releases apart. Go cannot list
-the releases of etcd 3.4.
+Compares src/etcd/versions.ts with the versions of etcd that Go lists, and says what to change and
+to run. The command changes no file. It names new minor versions and pre-releases apart. Go cannot
+list the releases of etcd 3.4.
 
 Needs
   Node 24 with npm, Go, and access to a proxy of Go modules.
