@@ -9,6 +9,15 @@ spec:
     - name: application
       image: gcr.io/etcd-development/etcd:v3.6.18
       command: [etcdctl, put, greeting, hello]
+      # For namespaces with the Pod Security level "restricted".
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        allowPrivilegeEscalation: false
+        capabilities:
+          drop: [ALL]
+        seccompProfile:
+          type: RuntimeDefault
       env:
         - name: ETCDCTL_ENDPOINTS
           value: https://etcd-client:2379
