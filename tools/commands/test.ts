@@ -38,6 +38,7 @@ async function prepare(options: TestOptions): Promise<Steps> {
   await ensurePrograms(recipes, tell);
   // A scenario that lacks something fails later by itself, and all other tests still run.
   for (const scenario of choice.scenarios) await scenario.prepare?.(tell).catch((error) => tell(String(error)));
+  for (const name of choice.notRun) tell(`not run: ${name} (needs the nodes of a local cluster)`);
   for (const version of wanted.filter((one) => !others.includes(one)))
     tell(`not run: contract tests with Kubernetes ${version} (it comes from micromamba, on Linux with x86-64)`);
   return steps(options, choice, others);
@@ -52,7 +53,7 @@ function steps(options: TestOptions, choice: Choice, others: readonly string[]):
     ...(choice.scenarios.length > 0 ? [{ name: 'e2e', run: () => runE2e(options, choice, tell) }] : []),
   ];
   if (only !== undefined) {
-    const named = ['--passWithNoTests', '--testPathPatterns', fileWith(only)];
+    const named = ['--passWithNoTests', '--testPathPatterns', unitTestsWith(only), ...choice.files.map(literally)];
     return [{ name: 'files', run: () => runJest([], named) }, ...rest];
   }
   const mutants: Step = { name: 'mutants', run: () => runMutants({}, tell) };
@@ -65,9 +66,12 @@ function contract(name: string, files: readonly string[], env: NodeJS.ProcessEnv
 }
 
 /** Of the whole path, of which the part before the checkout is nobody's choice. */
-function fileWith(name: string): string {
-  const literally = (text: string) => text.replace(/[^\w/-]/g, '\\$&');
-  return `${literally(join(checkout, 'test/'))}.*${literally(name)}`;
+function unitTestsWith(name: string): string {
+  return `${literally(join(checkout, 'test/'))}(?!contract/).*${literally(name)}`;
+}
+
+function literally(text: string): string {
+  return text.replace(/[^\w/-]/g, '\\$&');
 }
 
 function understood(args: readonly string[]): TestOptions {

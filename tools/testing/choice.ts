@@ -10,8 +10,8 @@ export interface Choice {
   /** The files of contract tests. */
   readonly files: readonly string[];
   readonly scenarios: readonly Scenario[];
-  /** Scenarios that need the nodes of a local cluster, where the cluster is another one. */
-  readonly notRun: readonly Scenario[];
+  /** Files and scenarios that need the nodes of a local cluster, where the cluster is another one. */
+  readonly notRun: readonly string[];
   readonly builds: readonly BuildName[];
   readonly localCluster: boolean;
   /** The contract tests that run with other versions of Kubernetes as well. */
@@ -22,10 +22,11 @@ export interface Choice {
 export function choose({ only, all, existing }: TestOptions, tests: readonly ContractTest[]): Choice {
   const isChosen = (name: string, level: Level) =>
     only === undefined ? all === true || level === 'core' : name.includes(only);
-  const contract = tests.filter(({ file, level }) => isChosen(file, level));
+  const foundFiles = tests.filter(({ file, level }) => isChosen(file, level));
   const found = scenarios.filter(({ name, level }) => isChosen(name, level));
-  const notRun = found.filter(({ lane, onlyLocal }) => existing !== undefined && (lane === 'nodes' || onlyLocal));
-  const chosen = found.filter((one) => !notRun.includes(one));
+  const notRun = existing === undefined ? [] : needingNodes(foundFiles, found);
+  const contract = foundFiles.filter(({ file }) => !notRun.includes(file));
+  const chosen = found.filter(({ name }) => !notRun.includes(name));
   const needed = new Set([
     ...contract.flatMap(({ builds }) => builds),
     ...chosen.flatMap(({ builds = [] }) => (existing === undefined ? [...clusterBuilds, ...builds] : [])),
@@ -41,6 +42,11 @@ export function choose({ only, all, existing }: TestOptions, tests: readonly Con
       .map(({ file }) => file),
   };
 }
+
+const needingNodes = (tests: readonly ContractTest[], found: readonly Scenario[]): readonly string[] => [
+  ...tests.filter(({ nodes }) => nodes).map(({ file }) => file),
+  ...found.filter(({ lane, onlyLocal }) => lane === 'nodes' || onlyLocal).map(({ name }) => name),
+];
 
 /** The versions of Kubernetes for contract tests, besides the one that runs all tests: the oldest, all with `--all`, none for a name alone. */
 export function otherKubernetes({ only, all }: TestOptions, chosen: string): readonly string[] {

@@ -13,12 +13,10 @@ type Tell = (line: string) => void;
 
 /** What could not start counts as failed. */
 export async function runE2e(options: TestOptions, choice: Choice, tell: Tell): Promise<StepResult> {
-  const { scenarios: chosen, notRun } = choice;
-  for (const { name } of notRun) tell(`not run: ${name} (needs the nodes of a local cluster)`);
   const verdicts: Verdict[] = [];
   const trouble = await runOn(options, choice, verdicts, tell).catch((error: unknown) => wordsOf(error));
   const passed = verdicts.filter((verdict) => verdict.passed).length;
-  const failed = chosen.length - passed;
+  const failed = choice.scenarios.length - passed;
   const words = [...verdicts.filter((one) => !one.passed || one.flaky).map(lineOf), ...(trouble ? [trouble] : [])];
   return { passed, failed: failed === 0 && trouble ? 1 : failed, words: words.join('\n') };
 }

@@ -83,9 +83,15 @@ describe('npm test', () => {
       'wiped-disk',
       'wrong-data',
     ];
-    expect(namesOf(notRun)).toEqual(ours);
+    expect([...notRun].sort()).toEqual(ours.sort());
     expect(chosen).toHaveLength(scenarios.length - ours.length);
     expect(builds).toEqual(['etcd-3.4', 'helm']);
+  });
+
+  test('needs no root on a cluster that is not ours, and lists the test of the local cluster as not run', async () => {
+    const { files, notRun, localCluster } = choose({ existing }, await contractTests());
+    const file = 'test/contract/local-cluster.test.ts';
+    expect([localCluster, files.includes(file), notRun.includes(file)]).toEqual([false, false, true]);
   });
 });
 
