@@ -92,7 +92,7 @@ export const rollout: readonly Guard[] = [
     newPodsTest,
     edit(rule, 'return waitForNode(o, m) ?? budgetAllows', 'return budgetAllows'),
   ),
-  tested('members on other nodes restart first', newPodsTest, edit(rule, ' + 4 * Number(isHeldByNode(o, each))', '')),
+  tested('members on other nodes restart first', newPodsTest, edit(rule, '4 * Number(isHeldByNode(o, each))', '0')),
   tested('a pause stops the rollout', rolloutTest, edit(rule, 'if (!o.cluster.spec.rollout.paused)', 'if (true)')),
   tested('a rollout waits for a maintenance window', windowsTest, edit(rule, '  closed(o, behind) ??\n', '')),
   tested(

@@ -81,7 +81,7 @@ export const volumes: readonly Guard[] = [
   tested(
     'a Pod whose file system needs a new Pod is replaced first',
     filesTest,
-    edit('rules/change/rollout.ts', ' - 2 * Number(awaitsNewPod(each))', ''),
+    edit('rules/change/rollout.ts', '2 * Number(awaitsNewPod(each))', '0'),
   ),
   tested(
     'each StorageClass is judged by itself',

@@ -33,7 +33,7 @@ const isUsedUp = ({ budget }: Observed): boolean => budget?.status?.disruptionsA
 /** The Pods that are about to end. */
 const counted = ({ budget }: Observed): readonly string[] => Object.keys(budget?.status?.disruptedPods ?? {});
 
-const isCounted = (o: Observed, m: Member): boolean => counted(o).join() === m.name;
+export const isCounted = (o: Observed, m: Member): boolean => counted(o).join() === m.name;
 
 /** The only cause is a Pod that is not Ready. No eviction is under way, and clients still reach another member. */
 function isUsedUpByUnreadyPod(o: Observed, m: Member): boolean {

@@ -89,6 +89,10 @@ table(rollout, {
     given: observed(members(old('b'), now('a'), now('c')), budget({ ...disrupted('shop-bbbbb'), currentHealthy: 2 })),
     says: third('DeletePod shop-bbbbb'),
   },
+  'a counted Pod goes first, also if the order of the members has changed since': {
+    given: observed(members(now('a', probed), old('b'), old('c')), budget(disrupted('shop-ccccc'))),
+    says: { ...restarts('shop-ccccc', 2), steps: ['DeletePod shop-ccccc'] },
+  },
   'a counted Pod stays while another member is not well': {
     given: observed(
       members(old('b'), now('a', notReady, pod({ deleting: true })), now('c')),

@@ -29,7 +29,7 @@ import { changedFields, trialOf } from '../../assess/trial.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
 import { awaitsNewPod } from '../../assess/volumes.ts';
 import { isHeldByNode, waitForNode } from '../../gates/cordoned.ts';
-import { budgetAllows, endWithinBudget } from '../../gates/disruption-budget.ts';
+import { budgetAllows, endWithinBudget, isCounted } from '../../gates/disruption-budget.ts';
 import { handOverBefore } from '../../gates/handover.ts';
 import { imageGate, trialInWords } from '../../gates/images.ts';
 import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
@@ -235,9 +235,13 @@ const unwellMs = 30_000;
 
 function restart(o: Observed, behind: readonly Member[]): Verdict | undefined {
   const leader = leaderOf(o);
-  // First a member whose file system grows with its new Pod: the next volume waits for that.
+  // First a member that the budget has counted: for two minutes, Kubernetes allows no other one.
+  // Then a member whose file system grows with its new Pod: the next volume waits for that.
   const turnOf = (each: Member) =>
-    Number(each === leader) - 2 * Number(awaitsNewPod(each)) + 4 * Number(isHeldByNode(o, each));
+    Number(each === leader) -
+    4 * Number(isCounted(o, each)) -
+    2 * Number(awaitsNewPod(each)) +
+    4 * Number(isHeldByNode(o, each));
   const [m] = [...behind].sort((a, b) => turnOf(a) - turnOf(b));
   if (m === undefined) return undefined;
   const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
