@@ -12,8 +12,8 @@ type Any = Kind<KubeObject & { readonly spec: object }>;
 const core = (kind: string, plural: string): Any => ({ apiVersion: 'v1', kind, plural, namespaced: true });
 const [limitRanges, quotas] = [core('LimitRange', 'limitranges'), core('ResourceQuota', 'resourcequotas')];
 
-const admission = (kind: string, plural: string): Any => ({
-  apiVersion: 'admissionregistration.k8s.io/v1',
+const admission = (kind: string, plural: string, version = 'v1'): Any => ({
+  apiVersion: `admissionregistration.k8s.io/${version}`,
   kind,
   plural,
   namespaced: false,
@@ -22,10 +22,16 @@ const validating = [
   admission('ValidatingAdmissionPolicy', 'validatingadmissionpolicies'),
   admission('ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings'),
 ] as const;
-const mutating = [
-  admission('MutatingAdmissionPolicy', 'mutatingadmissionpolicies'),
-  admission('MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings'),
-] as const;
+
+/** They are beta before Kubernetes 1.36. */
+async function mutating({ api }: Trial): Promise<Policy['kinds']> {
+  const stable = await api.raw('GET', '/apis/admissionregistration.k8s.io/v1');
+  const version = stable.includes('mutatingadmissionpolicies') ? 'v1' : 'v1beta1';
+  return [
+    admission('MutatingAdmissionPolicy', 'mutatingadmissionpolicies', version),
+    admission('MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings', version),
+  ];
+}
 
 interface Policy {
   readonly kinds: readonly [Any, Any];
@@ -155,7 +161,7 @@ const mirror: Scenario = {
     const expression = `[JSONPatch{op: "replace", path: "/spec/containers/0/image", value: ${image}}]`;
     const mutations = [{ patchType: 'JSONPatch', jsonPatch: { expression } }];
     await applyPolicy(trial, {
-      kinds: mutating,
+      kinds: await mutating(trial),
       policy: { mutations, reinvocationPolicy: 'Never' },
       binding: {},
       shows: 'gcr.io/ordinary',
