@@ -1,6 +1,7 @@
 // Compares the table of etcd versions with the published ones, and says what to change. Pure.
 import { olderFirst } from '../../src/etcd/upgrade-path.ts';
 import { isAtLeast, parseVersion } from '../../src/etcd/versions.ts';
+import { minorOf } from '../build/kubernetes.mjs';
 
 interface Row {
   readonly minor: string;
@@ -21,19 +22,17 @@ export interface Proposal {
 export function propose(table: readonly string[], tags: readonly string[]): Proposal {
   const versions = tags.map((tag) => tag.replace(/^v/, ''));
   const releases = versions.filter((version) => parseVersion(version) !== undefined).sort(olderFirst);
-  const newest = new Map(releases.map((version) => [minorIn(version), version]));
+  const newest = new Map(releases.map((version) => [minorOf(version), version]));
   const isReached = (version: string) =>
-    [...table, ...releases].some((other) => minorIn(other) === minorIn(version) && isAtLeast(other, version));
+    [...table, ...releases].some((other) => minorOf(other) === minorOf(version) && isAtLeast(other, version));
   return {
-    rows: table.map((known) => ({ minor: minorIn(known), known, published: newest.get(minorIn(known)) })),
-    newMinors: [...newest.values()].filter((one) => !table.some((known) => isAtLeast(known, `${minorIn(one)}.0`))),
+    rows: table.map((known) => ({ minor: minorOf(known), known, published: newest.get(minorOf(known)) })),
+    newMinors: [...newest.values()].filter((one) => !table.some((known) => isAtLeast(known, `${minorOf(one)}.0`))),
     preReleases: versions.filter((one) => one.includes('-') && !isReached(one.replace(/-.*/, ''))),
   };
 }
 
 /** Also of a version that the operator does not know. */
-const minorIn = (version: string): string => version.split('.', 2).join('.');
-
 export function proposalInWords({ rows, newMinors, preReleases }: Proposal): string {
   const newer = rows.filter(hasNewer);
   return [
