@@ -41,7 +41,7 @@ const correctAll = (trial: Trial, all: Mistakes): readonly Promise<void>[] =>
 export const correctedSpecs: readonly Scenario[] = [
   {
     name: 'corrected-specs',
-    level: 'core',
+    level: 'full',
     lane: 'calm',
     run: async (trial) => {
       await Promise.all([...correctAll(trial, mistakes), startWithThree(trial, 'size')]);

@@ -9,7 +9,7 @@ const minors = ['3.4', '3.5', '3.6', '3.7'] as const;
 
 export const create: readonly Scenario[] = minors.map((minor) => ({
   name: `create-${minor.replace('.', '-')}`,
-  level: minor === '3.6' ? 'core' : 'full',
+  level: 'full',
   builds: [`etcd-${minor}`],
   lane: 'calm',
   run: async (trial) => {

@@ -11,7 +11,7 @@ import { stays, until } from '../support/e2e/wait.ts';
 
 export const deleted: Scenario = {
   name: 'delete-and-create-again',
-  level: 'core',
+  level: 'full',
   lane: 'calm',
   run: async (trial) => {
     await applyCluster(trial, 'etcd', { size: 3 });

@@ -14,7 +14,7 @@ const impatient = { size: 3, recovery: { replaceAfter: '10s' } };
 
 export const nodeLost: Scenario = {
   name: 'node-lost',
-  level: 'core',
+  level: 'full',
   lane: 'nodes',
   run: async (trial) => {
     const node = await expendableNode(trial);

@@ -21,7 +21,7 @@ const alone = {
 
 export const onlyMember: Scenario = {
   name: 'only-member',
-  level: 'core',
+  level: 'full',
   lane: 'calm',
   run: async (trial) => {
     const [node = ''] = await nodeNames(trial);

@@ -80,7 +80,7 @@ async function tryOrdinaryPod({ api, namespace }: Trial): Promise<string> {
 /** A minimum for each container, and a policy that wants a label and probes. */
 const strict: Scenario = {
   name: 'policies',
-  level: 'core',
+  level: 'full',
   builds: ['etcd-3.7'],
   lane: 'calm',
   run: async (trial) => {

@@ -14,7 +14,7 @@ const maintenance = { windows: [{ schedule: '0 0 1 1 *', timeZone: 'Europe/Berli
 
 export const restart: Scenario = {
   name: 'restart',
-  level: 'core',
+  level: 'full',
   lane: 'calm',
   run: async (trial) => {
     const { names, writer } = await underWriter(trial, 'etcd', { size: 3 });

@@ -11,7 +11,7 @@ import { until } from '../support/e2e/wait.ts';
 
 export const snapshot: Scenario = {
   name: 'snapshot',
-  level: 'core',
+  level: 'full',
   lane: 'calm',
   run: async (trial) => {
     const { names, writer } = await underWriter(trial, 'etcd', { size: 3 });

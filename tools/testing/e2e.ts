@@ -55,10 +55,13 @@ function groundFor({ existing }: TestOptions, builds: Choice['builds'], number: 
     : existingGround(existing, tell);
 }
 
-/** One for each cluster: in which order it takes scenarios. No second one is started for scenarios of one kind. */
+/**
+ * One for each cluster: in which order it takes scenarios. No second one is started for scenarios of one kind.
+ * Troubles begin first, because they run one after another.
+ */
 export function ordersFor({ existing }: TestOptions, chosen: readonly Scenario[]): readonly (readonly Lane[])[] {
   const calm = chosen.filter(({ lane }) => lane === 'calm').length;
-  return existing !== undefined || calm === 0 || calm === chosen.length ? [calmFirst] : [calmFirst, troubleFirst];
+  return existing !== undefined || calm === 0 || calm === chosen.length ? [calmFirst] : [troubleFirst, calmFirst];
 }
 
 function wordsOf(error: unknown): string {

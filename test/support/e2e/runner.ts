@@ -4,8 +4,8 @@ import { DeadlineMissed, PromiseBroken } from './failures.ts';
 import type { Turn } from './pace.ts';
 import type { Lane, Scenario } from './scenario.ts';
 
-/** How many scenarios of a lane run at the same time on one cluster, whose lanes run one after another. */
-const atOnce: Readonly<Record<Lane, number>> = { calm: 2, operator: 1, nodes: 1 };
+/** How many scenarios of a lane can run at the same time on one cluster, whose lanes run one after another. */
+const atOnce: Readonly<Record<Lane, number>> = { calm: 3, operator: 1, nodes: 1 };
 
 /** Scenarios that trouble nodes or the operator wait much and work little. */
 export const calmFirst: readonly Lane[] = ['calm', 'operator', 'nodes'];

@@ -4,7 +4,7 @@ import type { Cluster } from '../../../tools/cluster/cluster.ts';
 import type { Api } from './api.ts';
 
 /**
- * calm: touches nothing but its own namespace; two run at a time.
+ * calm: touches nothing but its own namespace; several run at a time.
  * operator: kills or reconfigures the operator, which all share; runs alone.
  * nodes: touches nodes or their disks; runs alone, and only on the local cluster.
  */

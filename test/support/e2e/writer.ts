@@ -133,7 +133,7 @@ interface PodOptions extends Omit<WriterOptions, 'secret'> {
   readonly secret: string | undefined;
 }
 
-function writerPod(trial: Trial, name: string, endpoint: string, { rate = 40, node, secret }: PodOptions): Pod {
+function writerPod(trial: Trial, name: string, endpoint: string, { rate = 20, node, secret }: PodOptions): Pod {
   const record = ['--record', '/record/record.jsonl'];
   const tls = secret === undefined ? [] : ['--tls', '/tls'];
   const args = ['run', '--endpoints', endpoint, ...record, '--rate', String(rate), '--listen', `:${port}`, ...tls];

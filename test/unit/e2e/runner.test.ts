@@ -71,7 +71,7 @@ describe('what is left behind', () => {
 
 describe('lanes', () => {
   test.each<[Lane, number]>([
-    ['calm', 2],
+    ['calm', 3],
     ['operator', 1],
     ['nodes', 1],
   ])('%s: %d at a time', async (lane, expected) => {

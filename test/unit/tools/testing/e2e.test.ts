@@ -8,8 +8,8 @@ import { ordersFor } from '../../../../tools/testing/e2e.ts';
 const existing = { operator: 'r/o:1', writer: 'r/w:1' };
 
 describe('clusters', () => {
-  test('one begins with what is calm, another with what troubles nodes or the operator', () => {
-    expect(ordersFor({}, scenarios)).toEqual([calmFirst, troubleFirst]);
+  test('one begins with what troubles nodes or the operator, another with what is calm', () => {
+    expect(ordersFor({}, scenarios)).toEqual([troubleFirst, calmFirst]);
   });
 
   test('none is started for nothing', () => {
