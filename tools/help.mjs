@@ -25,8 +25,8 @@ const commands = {
     text: `Usage: npm run check [-- --write]
 
 Checks everything that needs neither root nor a cluster. These are format, lint, types, unit tests,
-simulated clusters, and generated files. Only a part of the long tests runs: \`npm test\` runs them
-all. The exit code is 1 if something fails.
+simulated clusters, and generated files. Only a part of the long tests runs, unless WORLDS is many
+or all. The exit code is 1 if something fails.
 
 Options
   --write   rewrite format and generated files first
@@ -50,7 +50,8 @@ After a failure, test/e2e/diagnostics/ has observations, Events and logs.
 With --existing, the command skips tests that need the nodes themselves, and lists them.
 
 Options
-  --all               also the level full, the mutants, and the other versions of Kubernetes
+  --all               also the level full, the mutants, more simulated clusters, and the other
+                      versions of Kubernetes
   --only NAME         only tests whose file or name contains NAME, of any level
 ${existing}
 

@@ -3,6 +3,7 @@
  *
  * @level core
  * @builds kubernetes, etcd-3.6, helm
+ * @once
  */
 import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';

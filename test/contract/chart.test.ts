@@ -3,6 +3,7 @@
  *
  * @level core
  * @builds kubernetes, helm
+ * @once
  */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -3,6 +3,7 @@
  *
  * @level core
  * @builds kubernetes, etcd-3.6
+ * @once
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,7 +1,7 @@
 /**
  * The local cluster itself: what the end-to-end tests take for granted of it, and that its end leaves nothing behind.
  *
- * @level core
+ * @level full
  * @builds kubernetes, coredns, etcd-3.6, writer
  * @needs nodes
  */

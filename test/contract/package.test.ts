@@ -3,6 +3,7 @@
  *
  * @level core
  * @builds kubernetes, etcd-3.6
+ * @once
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

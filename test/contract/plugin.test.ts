@@ -3,6 +3,7 @@
  *
  * @level core
  * @builds kubernetes, etcd-3.6
+ * @once
  */
 import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -34,7 +35,9 @@ interface Said {
 function etcdc(args: readonly string[], kubeconfig = ground.kubeconfig): Promise<Said> {
   const PATH = [dirname(kubectl), process.env['PATH'] ?? ''].join(delimiter);
   return new Promise((resolve) => {
-    const env = { PATH, KUBECONFIG: kubeconfig, HOME: dirname(kubeconfig) };
+    const HOME = dirname(kubeconfig);
+    // Without this cache, each start removes the types from all sources again.
+    const env = { PATH, KUBECONFIG: kubeconfig, HOME, NODE_COMPILE_CACHE: join(HOME, 'compiled') };
     const node = ['--disable-warning=ExperimentalWarning', main];
     const child = execFile(process.execPath, [...node, ...args], { env }, (error, output, complaint) => {
       resolve({ code: error === null ? 0 : Number(error.code), output, complaint });

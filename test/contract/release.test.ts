@@ -1,7 +1,7 @@
 /**
  * A release, pushed to a real registry: Helm and kubectl take what it makes, and the same sources give the same digests.
  *
- * @level core
+ * @level full
  * @builds kubernetes, etcd-3.6, helm, registry
  */
 import { execFile } from 'node:child_process';

@@ -3,9 +3,11 @@
  *
  * @level core
  * @builds kubernetes, etcd-3.6
+ * @once
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { etcdClusterCrd, etcdOperationCrd } from '../../tools/generate/crds.ts';
 import { startApiserver, type Apiserver } from '../support/apiserver.ts';
@@ -63,7 +65,7 @@ async function startOperator(namespace: string): Promise<Operator> {
   return {
     log: () => log,
     async says(words) {
-      while (!`${log}${await page()}`.includes(words)) await new Promise((resolve) => setImmediate(resolve));
+      while (!`${log}${await page()}`.includes(words)) await delay(100);
     },
   };
 }

@@ -10,6 +10,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { binaries } from '../../tools/build/binaries.ts';
+import { lowCost } from '../../tools/cluster/components.ts';
 import { startLocalEtcd } from './local-etcd.ts';
 
 export interface Apiserver {
@@ -31,6 +32,7 @@ export async function startApiserver(): Promise<Apiserver> {
   const args = await flags(folder, url, etcd.clientURLs);
   const child = spawn(program('kubernetes', 'kube-apiserver'), args, {
     stdio: ['ignore', 'ignore', 'pipe'],
+    env: { ...process.env, ...lowCost },
   });
   child.stderr.pipe(createWriteStream(join(folder, 'log')));
   const ended = once(child, 'close');

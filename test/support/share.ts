@@ -1,5 +1,5 @@
-// How much is run of what takes long. `npm run check` runs little of it (WORLDS=few), `npm test` runs a fixed selection, and WORLDS=all leaves
-// nothing out. The choice is always the same.
+// How much is run of what takes long. WORLDS=few runs little of it, as `npm run check` and `npm test` do. WORLDS=many runs a large selection,
+// as Jest does without the variable. WORLDS=all leaves nothing out. The choice is always the same.
 
 const share = process.env['WORLDS'];
 export const isWhole = share === 'all';

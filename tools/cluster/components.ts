@@ -30,7 +30,7 @@ export class ComponentError extends Error {
 }
 
 /** By default, Go collects garbage often and uses all cores. With few cores, both cost a third of the CPU of these programs. */
-const lowCost = { GOGC: '300', GOMAXPROCS: '1' };
+export const lowCost = { GOGC: '300', GOMAXPROCS: '1' };
 const restartAfterMs = 1000;
 const tailLines = 15;
 

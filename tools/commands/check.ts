@@ -10,7 +10,7 @@ if (unknown.length > 0) {
   process.exit(2);
 }
 
-// What takes long runs whole in `npm test`.
+// `npm test -- --all` and CI run more of what takes long.
 process.env['WORLDS'] ??= 'few';
 const total = await runSteps(checkSteps(args.includes('--write')), (line) => console.log(line));
 console.log(lastLine(total));

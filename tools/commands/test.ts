@@ -21,6 +21,8 @@ const tell = (line: string) => console.log(line);
 // The end of a parent that reads our lines must not hide how it ended.
 process.stdout.on('error', () => undefined);
 const options = understood(process.argv.slice(2));
+// As in `npm run check`.
+if (options.all !== true && options.only === undefined) process.env['WORLDS'] ??= 'few';
 const total = await runSteps(await orRefuse(() => prepare(options)), tell);
 if (total.passed + total.failed === 0) console.error(`no test has "${options.only}" in its file or name`);
 tell(lastLine(total));
@@ -29,7 +31,7 @@ process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
 /** Gets what the chosen tests need, before any of them waits with a deadline. */
 async function prepare(options: TestOptions): Promise<Steps> {
   const choice = choose(options, await contractTests());
-  const wanted = choice.ofKubernetes.length === 0 ? [] : otherKubernetes(options, chosenKubernetes());
+  const wanted = choice.repeated.length === 0 ? [] : otherKubernetes(options, chosenKubernetes());
   const others = wanted.filter((version) => availableKubernetes(hasPrebuilt()).includes(version));
   const recipes = [...choice.builds.map((name) => recipeOf(name)), ...others.map(kubernetesRecipe)];
   const kubectl = options.existing !== undefined && choice.scenarios.length > 0;
@@ -46,23 +48,31 @@ async function prepare(options: TestOptions): Promise<Steps> {
 
 function steps(options: TestOptions, choice: Choice, others: readonly string[]): Steps {
   const { only, all } = options;
-  const rest: readonly Step[] = [
-    ...others.map((version) =>
-      contract(`on ${minorOf(version)}`, choice.ofKubernetes, { ETCD_OPERATOR_KUBERNETES: version }),
-    ),
-    ...(choice.scenarios.length > 0 ? [{ name: 'e2e', run: () => runE2e(options, choice, tell) }] : []),
+  // Scenarios wait much, so one worker beside them costs little time.
+  const repeat = (version: string, workers: number) =>
+    contract(`on ${minorOf(version)}`, choice.repeated, workers, { ETCD_OPERATOR_KUBERNETES: version });
+  const [oldest, ...newer] = others;
+  const e2e: Step = { name: 'e2e', run: () => runE2e(options, choice, tell) };
+  const rest: Steps = [
+    [...(oldest === undefined ? [] : [repeat(oldest, 1)]), ...(choice.scenarios.length > 0 ? [e2e] : [])],
+    ...newer.map((version) => repeat(version, 3)),
   ];
   if (only !== undefined) {
     const named = ['--passWithNoTests', '--testPathPatterns', unitTestsWith(only), ...choice.files.map(literally)];
     return [{ name: 'files', run: () => runJest([], named) }, ...rest];
   }
   const mutants: Step = { name: 'mutants', run: () => runMutants({}, tell) };
-  return [...checkSteps(false), ...(all === true ? [mutants] : []), contract('contract', choice.files), ...rest];
+  // Side by side, because tests of etcd mostly wait, and API servers mostly work.
+  const without = choice.files.filter((file) => !choice.ofKubernetes.includes(file));
+  const contracts = [
+    contract('contract', without, 3),
+    contract(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes, 3),
+  ];
+  return [...checkSteps(false), ...(all === true ? [mutants] : []), contracts, ...rest];
 }
 
-/** They wait much: for servers that start, and for answers that never come. */
-function contract(name: string, files: readonly string[], env: NodeJS.ProcessEnv = {}): Step {
-  return { name, run: () => runJest(files, ['--maxWorkers=4', '--runTestsByPath'], env) };
+function contract(name: string, files: readonly string[], workers: number, env: NodeJS.ProcessEnv = {}): Step {
+  return { name, run: () => runJest(files, [`--maxWorkers=${workers}`, '--runTestsByPath'], env) };
 }
 
 /** Of the whole path, of which the part before the checkout is nobody's choice. */

@@ -14,8 +14,10 @@ export interface Choice {
   readonly notRun: readonly string[];
   readonly builds: readonly BuildName[];
   readonly localCluster: boolean;
-  /** The contract tests that run with other versions of Kubernetes as well. */
+  /** Those of the files that need Kubernetes. */
   readonly ofKubernetes: readonly string[];
+  /** Those of them that run with other versions of Kubernetes as well. */
+  readonly repeated: readonly string[];
 }
 
 /** A name finds tests of any level. */
@@ -31,20 +33,22 @@ export function choose({ only, all, existing }: TestOptions, tests: readonly Con
     ...contract.flatMap(({ builds }) => builds),
     ...chosen.flatMap(({ builds = [] }) => (existing === undefined ? [...clusterBuilds, ...builds] : [])),
   ]);
+  const ofKubernetes = contract.filter(({ builds }) => builds.includes('kubernetes'));
   return {
-    files: contract.map(({ file }) => file),
+    files: filesOf(contract),
     scenarios: chosen,
     notRun,
     builds: buildNames.filter((name) => needed.has(name)),
     localCluster: contract.some(({ nodes }) => nodes) || (existing === undefined && chosen.length > 0),
-    ofKubernetes: contract
-      .filter(({ level, builds }) => level === 'core' && builds.includes('kubernetes'))
-      .map(({ file }) => file),
+    ofKubernetes: filesOf(ofKubernetes),
+    repeated: filesOf(ofKubernetes.filter(({ level, once }) => level === 'core' && (all === true || once !== true))),
   };
 }
 
+const filesOf = (tests: readonly ContractTest[]): readonly string[] => tests.map(({ file }) => file);
+
 const needingNodes = (tests: readonly ContractTest[], found: readonly Scenario[]): readonly string[] => [
-  ...tests.filter(({ nodes }) => nodes).map(({ file }) => file),
+  ...filesOf(tests.filter(({ nodes }) => nodes)),
   ...found.filter(({ lane, onlyLocal }) => lane === 'nodes' || onlyLocal).map(({ name }) => name),
 ];
 

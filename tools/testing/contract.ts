@@ -11,6 +11,8 @@ export interface ContractTest {
   readonly builds: readonly BuildName[];
   /** It starts a local cluster, so it needs root. */
   readonly nodes?: boolean;
+  /** The version of Kubernetes hardly matters to it, so only `--all` repeats it with other versions. */
+  readonly once?: boolean;
 }
 
 const folder = 'test/contract';
@@ -25,7 +27,7 @@ export async function contractTests(): Promise<readonly ContractTest[]> {
   );
 }
 
-/** Reads `@level core`, `@builds etcd-3.6, helm` and `@needs nodes`. Throws where the level is missing, or a build is unknown. */
+/** Reads `@level core`, `@builds etcd-3.6, helm`, `@needs nodes` and `@once`. Throws where the level is missing, or a build is unknown. */
 export function needsIn(source: string, file: string): Omit<ContractTest, 'file'> {
   const comment = /^\/\*\*[^]*?\*\//.exec(source)?.[0] ?? '';
   const level = /^ \* @level (core|full)$/m.exec(comment)?.[1];
@@ -37,5 +39,6 @@ export function needsIn(source: string, file: string): Omit<ContractTest, 'file'
     level: level === 'core' ? 'core' : 'full',
     builds: buildNames.filter((name) => names.includes(name)),
     nodes: /^ \* @needs nodes$/m.test(comment),
+    once: /^ \* @once$/m.test(comment),
   };
 }

@@ -37,6 +37,13 @@ describe('npm test', () => {
     expect(otherKubernetes(options, chosenKubernetes('', true)).map(minorOf)).toEqual(minors);
   });
 
+  test('repeats the tests of the API server on other versions, and those with @once only with --all', async () => {
+    const tests = await contractTests();
+    const [crd, once] = ['test/contract/crd-changes.test.ts', 'test/contract/package.test.ts'];
+    const repeated = (all: boolean) => choose({ all }, tests).repeated.filter((file) => [crd, once].includes(file));
+    expect([repeated(false), repeated(true)]).toEqual([[crd], [crd, once]]);
+  });
+
   test('takes everything with --all', () => {
     const { files, scenarios: chosen } = choose({ all: true }, contract);
     expect([files.length, chosen]).toEqual([2, scenarios]);
@@ -89,7 +96,7 @@ describe('npm test', () => {
   });
 
   test('needs no root on a cluster that is not ours, and lists the test of the local cluster as not run', async () => {
-    const { files, notRun, localCluster } = choose({ existing }, await contractTests());
+    const { files, notRun, localCluster } = choose({ existing, all: true }, await contractTests());
     const file = 'test/contract/local-cluster.test.ts';
     expect([localCluster, files.includes(file), notRun.includes(file)]).toEqual([false, false, true]);
   });
@@ -99,7 +106,12 @@ describe('a contract test', () => {
   test('says in its first comment which level it has and what it needs', async () => {
     expect((await contractTests()).length).toBeGreaterThan(0);
     const comment = '/**\n * Words.\n *\n * @level full\n * @builds helm, etcd-3.6\n */\n';
-    expect(needsIn(comment, 'a.test.ts')).toEqual({ level: 'full', builds: ['etcd-3.6', 'helm'], nodes: false });
+    expect(needsIn(comment, 'a.test.ts')).toEqual({
+      level: 'full',
+      builds: ['etcd-3.6', 'helm'],
+      nodes: false,
+      once: false,
+    });
   });
 
   test.each([
