@@ -4,6 +4,7 @@ import type { Kind, KubeObject } from '../src/kube/objects.ts';
 import { ApiError, type Api } from '../test/support/e2e/api.ts';
 import { deployments, etcdClusters, namespaces } from '../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../test/support/e2e/operator.ts';
+import { Refusal } from './preflight/refusal.mjs';
 
 const definitions: Kind<KubeObject> = {
   apiVersion: 'apiextensions.k8s.io/v1',
@@ -25,7 +26,7 @@ export interface Belongings {
 /** Refuses, before anything is changed, a cluster that has an etcd-operator: ours would fight with it, or replace it. */
 export async function enterExisting(api: Visited): Promise<Belongings> {
   const [other] = await api.list(deployments, { labels: 'app.kubernetes.io/name=etcd-operator' });
-  if (other !== undefined) throw new Error(occupied(other.metadata.namespace ?? '', other.metadata.name));
+  if (other !== undefined) throw new Refusal(occupied(other.metadata.namespace ?? '', other.metadata.name));
   return {
     namespace: !(await exists(api, namespaces, { name: operatorNamespace })),
     definition: !(await exists(api, definitions, definitionOf(etcdClusters))),

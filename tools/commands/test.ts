@@ -1,5 +1,4 @@
 // The program behind `npm test`: check, contract tests, end-to-end tests; every stage, also after one that failed.
-import { join } from 'node:path';
 import { ensurePrograms } from '../build/binaries.ts';
 import { checkout } from '../build/catalog.mjs';
 import { hasPrebuilt } from '../build/conda.mjs';
@@ -77,7 +76,7 @@ function contract(name: string, files: readonly string[], workers: number, env: 
 
 /** Of the whole path, of which the part before the checkout is nobody's choice. */
 function unitTestsWith(name: string): string {
-  return `${literally(join(checkout, 'test/'))}(?!contract/).*${literally(name)}`;
+  return `${literally(checkout)}(?=test/(?!contract/)).*${literally(name)}`;
 }
 
 function literally(text: string): string {

@@ -5,6 +5,7 @@ import { calmFirst, runScenarios, troubleFirst, type Verdict } from '../../test/
 import type { Lane, Scenario } from '../../test/support/e2e/scenario.ts';
 import { etcdBuilds } from '../build/catalog.mjs';
 import { existingGround, localGround } from '../ground.ts';
+import { Refusal } from '../preflight/refusal.mjs';
 import type { Choice } from './choice.ts';
 import type { TestOptions } from './options.ts';
 import { indent, type StepResult } from './stage.ts';
@@ -65,6 +66,7 @@ export function ordersFor({ existing }: TestOptions, chosen: readonly Scenario[]
 }
 
 function wordsOf(error: unknown): string {
+  if (error instanceof Refusal) return error.message;
   return `the cluster itself failed: ${error instanceof Error ? error.stack : String(error)}`;
 }
 

@@ -16,5 +16,7 @@ const options = { only: { type: 'string' }, all: { type: 'boolean' }, ...existin
 /** Throws with a sentence for what it does not understand. */
 export function parseTestOptions(args: readonly string[]): TestOptions {
   const { values } = parseArgs({ args: [...args], options });
-  return { only: values.only, all: values.all, existing: existingImages(values) };
+  const only = values.only?.replace(/^\.\//, '');
+  if (only === '') throw new Error('--only needs a part of the name of a file or a scenario');
+  return { only, all: values.all, existing: existingImages(values) };
 }

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { Kind, KubeObject, ObjectMeta } from '../../../src/kube/objects.ts';
+import { Refusal } from '../../../tools/preflight/refusal.mjs';
 
 const callDeadlineMs = 120_000;
 const proxyStartMs = 60_000;
@@ -59,7 +60,11 @@ export async function openApi(kubectl: string, kubeconfig: string): Promise<Api>
   const args = ['--kubeconfig', kubeconfig, 'proxy', `--unix-socket=${socketPath}`];
   const proxy = spawn(kubectl, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const ended = once(proxy, 'close');
-  await once(proxy.stdout, 'data', { signal: AbortSignal.timeout(proxyStartMs) });
+  const serves = once(proxy.stdout, 'data', { signal: AbortSignal.timeout(proxyStartMs) });
+  if (await Promise.race([serves.then(() => false), ended.then(() => true)])) {
+    await rm(folder, { recursive: true });
+    throw new Refusal(`kubectl cannot use the kubeconfig ${kubeconfig}. Set KUBECONFIG to the file of your cluster`);
+  }
   const agent = new Agent({ keepAlive: true });
   const send: Send = async (method, path, { body, type = 'application/json', deadlineMs = callDeadlineMs } = {}) => {
     const sent = body === undefined ? '' : JSON.stringify(body);

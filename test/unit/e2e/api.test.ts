@@ -53,3 +53,7 @@ test('a watch ends with its signal', async () => {
   }
   expect(seen).toEqual(['first', 'second']);
 });
+
+test('a kubectl that ends at once is refused, with the name of the kubeconfig', async () => {
+  await expect(openApi('false', '/no/config')).rejects.toThrow('kubectl cannot use the kubeconfig /no/config.');
+});

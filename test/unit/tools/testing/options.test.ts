@@ -20,6 +20,14 @@ describe('npm test', () => {
     expect(() => parseTestOptions(['--writer-image', 'r/w:1'])).toThrow('only with --existing');
   });
 
+  test('takes a path as a shell completes it', () => {
+    expect(parseTestOptions(['--only', './test/unit/etcd'])).toEqual({ only: 'test/unit/etcd' });
+  });
+
+  test('refuses an empty name, which would find all tests of all levels', () => {
+    expect(() => parseTestOptions(['--only', ''])).toThrow('--only needs');
+  });
+
   test('refuses what it does not know', () => {
     expect(() => parseTestOptions(['--onyl', 'x'])).toThrow('--onyl');
   });
