@@ -13,9 +13,11 @@ import {
   since,
 } from '../../../support/fates.ts';
 import {
+  claim,
   down,
   member,
   members,
+  noPod,
   now,
   observed,
   pending,
@@ -73,6 +75,13 @@ table(health, {
     says: says(
       `${risk} shop-ddddd and shop-eeeee are not healthy.`,
       'After 5m of downtime, the operator replaces shop-ddddd and shop-eeeee.',
+    ),
+  },
+  'a member whose PVC is about to be deleted does not wait for replaceAfter': {
+    given: observed(withC(noPod(), claim({ deleting: true }))),
+    says: says(
+      `${risk} shop-ccccc is not healthy: its PVC is being deleted.`,
+      'When Kubernetes has deleted the PVC, the operator replaces shop-ccccc.',
     ),
   },
   'with replaceAfter Never a person must repair the member': {

@@ -67,6 +67,12 @@ const outlooks: readonly Outlook[] = [
     words: (_, members) => ({ next: `${notReplaced(members)}, because etcd still answers.` }),
   },
   {
+    is: (_, m) => m.pod === undefined && m.claim?.deleting === true,
+    words: (_, members) => ({
+      next: `When Kubernetes has deleted the PVC, the operator replaces ${namesOf(members)}.`,
+    }),
+  },
+  {
     is: isPreparing,
     words: () => ({
       next: 'etcd starts. Possibly the member defragments its database first, which can take some minutes.',
