@@ -152,7 +152,7 @@ ${localClusterNeeds}
 Examples
   npm run cluster -- up
   npm run cluster -- kubectl get pods --all-namespaces
-  npm run cluster -- load operator etcd-3.7
+  npm run cluster -- load operator etcd-3.6
   npm run cluster -- kubectl apply --server-side -k manifests
   npm run cluster -- kubectl -n etcd-operator-system set image deployment/etcd-operator \\
     '*=etcdoperator.dev/etcd-operator:0.1.0'
