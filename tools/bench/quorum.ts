@@ -13,7 +13,7 @@ export const measureQuorum = (ground: LocalGround, runs: number, report: (line: 
     const all: number[] = [];
     await applyCluster(trial, clusterName, { size });
     await settled(trial, clusterName);
-    const writer = await startWriter(trial, clusterName);
+    const writer = await startWriter(trial, clusterName, { rate: 40 });
     for (let run = 1; run <= runs; run += 1) {
       const { clusterID } = await loseFollowers(trial, clusterName, { size });
       const from = performance.now();
