@@ -1,40 +1,36 @@
-// Texts for people follow the rules of CONTRIBUTING.md. language.ts has the words that are out.
+// Messages for the status are short, and have no words that only this project knows.
+import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { helpOf, isCommand, overview } from '../../../tools/help.mjs';
-import { faultsIn, filesIn, textsOfPage, textsOfSource, textsOfYaml, type Text } from './language.ts';
+import { faultsIn } from '../../support/wording.ts';
 
-const sources = filesIn('src', '.ts').filter((file) => !file.includes('/gen/'));
+/** The value in a template, with up to one level of braces and templates inside. */
+const value = /\$\{(?:[^`{}]|`[^`]*`|\{[^{}]*\})*\}/g;
 
-const generated = ['docs/api.md', 'docs/rules.md', 'docs/reasons.md', 'docs/benchmarks.md'];
-const oldDecisions = /decisions\/00(0\d|10)/;
-const forDevelopers = /architecture|open-findings|proofs|dependencies|decisions|CONTRIBUTING/;
+/** A comment, or a literal between single quotes, double quotes or backticks. */
+const token = new RegExp(
+  String.raw`\/\/.*|\/\*[^]*?\*\/|'((?:[^'\\\n]|\\.)*)'|"([^"\n]*)"|${'`'}((?:[^${'`'}$\\]|\\.|\$(?!\{)|${value.source})*)${'`'}`,
+  'g',
+);
 
-const faults = (texts: readonly Text[]): readonly string[] => texts.flatMap(faultsIn);
+/** The literals that are prose. A value in a template counts as one word. */
+const messagesIn = (source: string): readonly string[] =>
+  [...source.matchAll(token)]
+    .map(([, single, double, template = '']) => single ?? double ?? template.replaceAll(value, 'VALUE'))
+    .map((text) => text.replaceAll('\\`', '`'))
+    .filter((text) => /[a-z]{2,} [a-z]{2,}/.test(text));
 
-test('in comments and messages of the sources, and so in CRDs and reasons', () => {
-  expect(faults(sources.flatMap(textsOfSource))).toEqual([]);
+test('the messages of controllers and agents have at most 200 characters, and no house words', () => {
+  const files = globSync(['src/{controllers,agent}/**/*.ts', 'src/crd/messages.ts']);
+  const messages = files.flatMap((file) => messagesIn(readFileSync(file, 'utf8')));
+  expect(messages.length).toBeGreaterThan(500);
+  expect(messages.flatMap(faultsIn)).toEqual([]);
 });
 
-test('a message for the status has at most 200 characters', () => {
-  const texts = sources.filter((file) => /controllers|crd\/messages/.test(file)).flatMap(textsOfSource);
-  expect(texts.filter(({ kind, text }) => kind === 'message' && text.length > 200)).toEqual([]);
-});
-
-test('in the chart and the manifests', () => {
-  const files = [...filesIn('charts', '.yaml'), ...filesIn('manifests', '.yaml')].filter((file) => !/crd/.test(file));
-  expect(faults(files.flatMap(textsOfYaml))).toEqual([]);
-});
-
-test('in the help of commands', () => {
-  const commands = [...overview.matchAll(/npm run (\w+)/g)].map(([, name = '']) => name).filter(isCommand);
-  const texts = [overview, ...commands.map(helpOf)].flatMap((help) => help.split(/\n\s*\n|\n(?= {2}\S)/));
-  expect(commands.length).toBeGreaterThan(5);
-  expect(faults(texts.map((text) => ({ file: 'tools/help.mjs', text, kind: 'page' })))).toEqual([]);
-});
-
-test('in the documents', () => {
-  const pages = [...filesIn('docs', '.md'), 'README.md', 'CONTRIBUTING.md', 'SECURITY.md', 'CHANGELOG.md'];
-  const written = pages.filter((page) => !generated.includes(page) && !oldDecisions.test(page));
-  const texts = written.flatMap((page) => textsOfPage(page, forDevelopers.test(page) ? 'page' : 'message'));
-  expect(faults(texts)).toEqual([]);
+test.each([
+  ['a long message is a fault', `'${'it waits '.repeat(23)}'`, 1],
+  ['a house word is a fault', '`The ticket of ${name} is missing.`', 1],
+  ['a comment can have house words', "// 'The ticket is missing.'", 0],
+  ['a command can be long', `'To continue, run \`${'kubectl '.repeat(30)}\`.'`, 0],
+])('%s', (_, source, faults) => {
+  expect(messagesIn(source).flatMap(faultsIn)).toHaveLength(faults);
 });

@@ -1,8 +1,7 @@
 // The first cluster that people create is a sample, and they keep it. So each sample encrypts.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { filesIn } from './language.ts';
 
 interface Sample {
   readonly kind: string;
@@ -11,7 +10,7 @@ interface Sample {
 }
 
 test('members of each sample speak only https', () => {
-  const samples = filesIn('manifests/samples', '.yaml').flatMap((file): readonly Sample[] =>
+  const samples = globSync('manifests/samples/**/*.yaml').flatMap((file): readonly Sample[] =>
     parseAllDocuments(readFileSync(file, 'utf8')).map((one) => one.toJS()),
   );
   const clusters = samples.filter(({ kind }) => kind === 'EtcdCluster');

@@ -1,12 +1,11 @@
 // The website of `npm run docs`: its links lead somewhere, the menu has each page, and the search finds what people look for.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { dirname } from 'node:path/posix';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { find, type Entry } from '../../../tools/site/find.ts';
 import { render } from '../../../tools/site/markdown.ts';
 import { siteFiles } from '../../../tools/site/site.ts';
-import { filesIn } from './language.ts';
 
 let files: Awaited<ReturnType<typeof siteFiles>>;
 beforeAll(async () => {
@@ -40,7 +39,7 @@ test('a picture stays as it is', () => {
 });
 
 test('the menu has each page of docs/', () => {
-  const pages = filesIn('docs', '.md').filter((page) => dirname(page) === 'docs' && !page.endsWith('README.md'));
+  const pages = globSync('docs/**/*.md').filter((page) => dirname(page) === 'docs' && !page.endsWith('README.md'));
   const inMenu = linksOf('docs/index.html').map(({ target }) => target);
   expect(pages.filter((page) => !inMenu.includes(page.replace('.md', '.html')))).toEqual([]);
 });

@@ -1,5 +1,5 @@
 // The names of version 0.1.0 that scripts, alerts and stored objects contain are still there.
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { annotations, inQuorumGate, labels, retentionFinalizer, snapshotFinalizer } from '../../../src/crd/labels.ts';
@@ -8,7 +8,6 @@ import { reasons } from '../../../src/crd/reasons.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { alerts } from '../../../tools/monitoring/alerts.ts';
 import { releasedText } from '../../support/released.ts';
-import { filesIn } from '../docs/language.ts';
 
 const names: Record<string, string[]> = parse(releasedText('names.yaml'));
 const metrics: Record<string, string[]> = parse(releasedText('metrics.yaml'));
@@ -41,7 +40,7 @@ test('each metric has its type and its labels', () => {
 
 // They have no table. This notices a new name. The tests of each controller say when it reports which.
 test.each(conditions)('the sources of the $controller controller have its conditions', (released) => {
-  const files = filesIn(`src/controllers/${released.controller}`, '.ts');
+  const files = globSync(`src/controllers/${released.controller}/**/*.ts`);
   const sources = files.map((file) => readFileSync(file, 'utf8')).join('');
   const words = [...released.types.map((type) => ` ${type}: `), ...released.reasons.map((reason) => `'${reason}'`)];
   expect(words.filter((word) => !sources.includes(word))).toEqual([]);

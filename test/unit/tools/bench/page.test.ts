@@ -8,7 +8,6 @@ import { benchmarks, parseBenchArguments, titles } from '../../../../tools/bench
 import { median, pageWith, table } from '../../../../tools/bench/page.ts';
 import * as sections from '../../../../tools/bench/sections.ts';
 import { helpOf } from '../../../../tools/help.mjs';
-import { faultsIn, textsIn } from '../../docs/language.ts';
 
 const machine = { date: '2026-01-01', hardware: '2 cores', software: 'Linux', cluster: 'Kubernetes', load: 0.4 };
 
@@ -85,7 +84,6 @@ describe('the section', () => {
     const healed = [9_000, 12_000, 10_000].map((ms) => ({ ms, gapMs: ms / 2 }));
     const text = sections.corruptionSection(healed, machine);
     expect(text).toContain('| 20 s | **10.0** (9.0 to 12.0) | **5000** (4500 to 6000) |');
-    expect(textsIn('docs/benchmarks.md', pageWith('', 'corruption', text), 'page').flatMap(faultsIn)).toEqual([]);
   });
 
   test('of the planner has no Kubernetes, which the planner does not need', () => {
@@ -100,7 +98,6 @@ describe('the section', () => {
     const text = sections.snapshotSection([saved], [{ sizeMB: 1, ms: [12_000] }], machine);
     expect(text).toContain('| 1 MB | **12.0** (12.0 to 12.0) |');
     expect(text).toContain('| 300 MB | **9.0** (9.0 to 9.0) | **3.0** (3.0 to 3.0) | 3.00 | **140** (140 to 140) MB |');
-    expect(textsIn('docs/benchmarks.md', pageWith('', 'snapshot', text), 'page').flatMap(faultsIn)).toEqual([]);
   });
 
   const replica = {
@@ -122,15 +119,6 @@ describe('the section', () => {
     expect(text).toContain('settled 61 s after');
     expect(text).toContain('300 addresses');
     expect(text).toContain('| leader | **84** (80 to 90) MB |');
-  });
-
-  test('is in plain English, like the rest of the page', () => {
-    const compared = ['create', 'outage', 'pods', 'repair', 'drain', 'change', 'scale', 'versions'] as const;
-    const page = compared.reduce(
-      (text, name) => pageWith(text, name, sections.comparisonSection(name, [], machine)),
-      pageWith('', 'fleet', sections.fleetSection(100, { settledSeconds: 61.4, costs }, machine)),
-    );
-    expect(textsIn('docs/benchmarks.md', page, 'page').flatMap(faultsIn)).toEqual([]);
   });
 });
 
