@@ -2,7 +2,7 @@
 import type { Lacks } from '../controllers/cluster/gates/needs.ts';
 import type { Rule, Verdict } from '../controllers/cluster/gates/rule.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
-import { faultPlan, planWith, rules, rulesWithout, type Plan } from '../controllers/cluster/plan.ts';
+import { faultPlan, planWith, rules, rulesWithout, type Plan, type StagedRule } from '../controllers/cluster/plan.ts';
 import { listed } from '../values/sentence.ts';
 
 /** Undefined: the rule has nothing to do. `fault`: the rule threw. */
@@ -16,7 +16,7 @@ export interface Explained {
 
 export function explainRules(o: Observed): Explained {
   const asked = new Map<string, Answer>();
-  const recorded = rules.map((rule): Rule => ({
+  const recorded = rules.map((rule): StagedRule => ({
     ...rule,
     decide(o) {
       const answer = ask(rule, o);
@@ -37,7 +37,7 @@ function ask(rule: Rule, o: Observed): Answer {
   }
 }
 
-function planOrFault(recorded: readonly Rule[], o: Observed): Plan {
+function planOrFault(recorded: readonly StagedRule[], o: Observed): Plan {
   try {
     return planWith(recorded, o);
   } catch (error) {

@@ -1,9 +1,9 @@
 // The real plan. Rules that look at what few worlds differ in are asked once for each of it.
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
-import { planWith, type Plan } from '../../src/controllers/cluster/plan.ts';
-import type { Rule, Verdict } from '../../src/controllers/cluster/gates/rule.ts';
+import { planWith, type Plan, type StagedRule } from '../../src/controllers/cluster/plan.ts';
+import type { Verdict } from '../../src/controllers/cluster/gates/rule.ts';
 
-export function planner(rules: readonly Rule[]): (o: Observed) => Plan {
+export function planner(rules: readonly StagedRule[]): (o: Observed) => Plan {
   const quick = rules.map((rule) =>
     rule.name === 'services' ? onceFor(rule, (o) => [o.services, o.cluster.spec]) : rule,
   );
@@ -11,7 +11,7 @@ export function planner(rules: readonly Rule[]): (o: Observed) => Plan {
 }
 
 /** `reads`: all that this rule looks at that may differ, as objects that are the same where nothing differs. */
-function onceFor(rule: Rule, reads: (o: Observed) => readonly [object, object]): Rule {
+function onceFor(rule: StagedRule, reads: (o: Observed) => readonly [object, object]): StagedRule {
   const known = new WeakMap<object, WeakMap<object, { readonly verdict: Verdict | undefined }>>();
   return {
     ...rule,

@@ -1,5 +1,6 @@
-// Which rule acts, and what the other rules wait for. The order of the rules decides what is more important: see docs/rules.md.
-import { lacksNeed, type Lacks } from './gates/needs.ts';
+// Who goes first. The stages have all rules in their order, with what each one needs, and the first rule that acts decides.
+// A rule that waits says what is missing meanwhile (`lacks`), and the later rules that need it are not asked.
+import type { Lacks, Need } from './gates/needs.ts';
 import { stalled, wait, type Act, type Held, type Rule } from './gates/rule.ts';
 import { retrying } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -49,51 +50,158 @@ import { recoverQuorum } from './rules/safety/recover-quorum.ts';
 import { space } from './rules/safety/space.ts';
 import { user } from './rules/safety/user.ts';
 
-export const rules: readonly Rule[] = [
-  deletion,
-  pause,
-  finalizer,
-  nameConflict,
-  restoreInPlace,
-  retained,
-  invalidSpec,
-  services,
-  addresses,
-  metadata,
-  integrity,
-  certificates,
-  pods,
-  firstMembers,
-  restore,
-  bootstrap,
-  latches,
-  hibernate,
-  quorum,
-  recoverQuorum,
-  user,
-  alarms,
-  defragmenting,
-  space,
-  membership,
-  peerURLs,
-  leadership,
-  roles,
-  unstartedLearner,
-  budget,
-  downgrade,
-  departures,
-  learners,
-  scale,
-  leftovers,
-  health,
-  protection,
-  images,
-  storage,
-  rollout,
-  authentication,
-  defragmentation,
-  secrets,
+interface Stage {
+  readonly name: string;
+  /** For docs/rules.md. */
+  readonly does: string;
+  /** What all its rules need before they are asked. */
+  readonly needs: readonly Need[];
+  readonly rules: readonly Entry[];
+}
+
+interface Entry {
+  readonly rule: Rule;
+  /** What the rule needs besides the needs of its stage. `nothing`: not even those, because the rule only reports. */
+  readonly needs: readonly Need[] | 'nothing';
+  /** Its acts bring back what is missing: they go first while another act is refused. */
+  readonly repairs?: true;
+}
+
+const toDefragment: readonly Need[] = ['user', 'quorum', 'same data', 'no defragmentation'];
+const toChangeMembers: readonly Need[] = ['user', 'quorum', 'right data', 'one membership list', 'no defragmentation'];
+const toRemoveVoters: readonly Need[] = [...toChangeMembers, 'own members', 'own downgrade'];
+const toAddVoters: readonly Need[] = [...toRemoveVoters, 'names', 'started members', 'own data', 'known alarms'];
+const toRestartMembers: readonly Need[] = [
+  'certificates',
+  'started members',
+  'same data',
+  'right data',
+  'known alarms',
+  'storage',
+  'one membership list',
+  'no defragmentation',
+  'own downgrade',
 ];
+
+export const stages: readonly Stage[] = [
+  {
+    name: 'objects',
+    does: 'Decides whether the operator is allowed to work, and on whose data. Keeps Services and labels.',
+    needs: [],
+    rules: [
+      { rule: deletion, needs: [] },
+      { rule: pause, needs: [] },
+      { rule: finalizer, needs: [] },
+      { rule: nameConflict, needs: [] },
+      { rule: restoreInPlace, needs: [] },
+      { rule: retained, needs: [] },
+      { rule: invalidSpec, needs: [] },
+      { rule: services, needs: ['names'] },
+      { rule: addresses, needs: ['names'] },
+      { rule: metadata, needs: [] },
+    ],
+  },
+  {
+    name: 'birth',
+    does: 'Starts members, for the first time or again, and stops them at size 0. Needs no answer of etcd.',
+    needs: [],
+    rules: [
+      { rule: integrity, needs: [], repairs: true },
+      { rule: certificates, needs: ['names'] },
+      { rule: pods, needs: [], repairs: true },
+      { rule: firstMembers, needs: ['names', 'valid spec', 'certificates'] },
+      { rule: restore, needs: ['names', 'valid spec'] },
+      { rule: bootstrap, needs: ['names', 'valid spec', 'certificates'] },
+      { rule: latches, needs: [], repairs: true },
+      { rule: hibernate, needs: [] },
+    ],
+  },
+  {
+    name: 'quorum',
+    does: 'Finds out whether etcd answers the operator, and recovers a quorum that is lost.',
+    needs: ['running members', 'started members'],
+    rules: [
+      { rule: quorum, needs: [] },
+      { rule: recoverQuorum, needs: ['names', 'valid spec', 'own data'] },
+      { rule: user, needs: ['quorum'] },
+    ],
+  },
+  {
+    name: 'safety',
+    does: 'Deals with what stops writes: alarms and full databases.',
+    needs: ['running members'],
+    rules: [
+      { rule: alarms, needs: [] },
+      { rule: defragmenting, needs: 'nothing' },
+      { rule: space, needs: toDefragment },
+    ],
+  },
+  {
+    name: 'members',
+    does: 'Keeps as many healthy voters as the spec asks for.',
+    needs: ['running members'],
+    rules: [
+      { rule: membership, needs: ['started members', 'quorum', 'no defragmentation'] },
+      {
+        rule: peerURLs,
+        needs: ['started members', 'own data', 'quorum', 'one membership list', 'no defragmentation'],
+        repairs: true,
+      },
+      { rule: leadership, needs: ['one membership list'] },
+      { rule: roles, needs: ['quorum'], repairs: true },
+      { rule: unstartedLearner, needs: [...toChangeMembers, 'own data'] },
+      { rule: budget, needs: ['names', 'quorum'], repairs: true },
+      { rule: downgrade, needs: [] },
+      { rule: departures, needs: toRemoveVoters },
+      { rule: learners, needs: toAddVoters },
+      { rule: scale, needs: [...toAddVoters, 'certificates', 'learner slot'] },
+      { rule: leftovers, needs: ['quorum', 'same data', 'right data', 'one membership list'] },
+      { rule: health, needs: ['started members', 'quorum'] },
+    ],
+  },
+  {
+    name: 'change',
+    does: 'Brings a changed spec to the members.',
+    needs: ['valid spec', 'running members'],
+    rules: [
+      { rule: protection, needs: 'nothing' },
+      { rule: images, needs: [] },
+      { rule: storage, needs: [] },
+      { rule: rollout, needs: toRestartMembers },
+      {
+        rule: authentication,
+        needs: ['user', 'started members', 'own data', 'quorum', 'same data', 'one membership list'],
+      },
+    ],
+  },
+  {
+    name: 'upkeep',
+    does: 'Does what can wait for everything else.',
+    needs: ['running members'],
+    rules: [
+      { rule: defragmentation, needs: [...toDefragment, 'known alarms', 'one membership list'] },
+      { rule: secrets, needs: 'nothing' },
+    ],
+  },
+];
+
+/** A rule with all that it needs. */
+export interface StagedRule extends Rule {
+  readonly needs: readonly Need[];
+  readonly repairs?: true;
+}
+
+/** In the order in which they are asked. */
+export const rules: readonly StagedRule[] = stages.flatMap((stage) =>
+  stage.rules.map(({ rule, needs, ...entry }) => ({
+    ...rule,
+    ...entry,
+    needs: needs === 'nothing' ? [] : [...stage.needs, ...needs],
+  })),
+);
+
+const lacksNeed = ({ needs }: StagedRule, lacks: Lacks): boolean =>
+  lacks === 'everything' || lacks.some((need) => needs.includes(need));
 
 /** The names of the rules that the plan does not ask while this is missing. */
 export const rulesWithout = (lacks: Lacks): readonly string[] =>
@@ -113,7 +221,7 @@ export interface Settled {
 export const plan = (o: Observed): Plan => planWith(rules, o);
 
 /** The first rule with a step acts. If Kubernetes or etcd has refused that act, other rules go first: repairs must not wait for it. */
-export function planWith(rules: readonly Rule[], o: Observed): Plan {
+export function planWith(rules: readonly StagedRule[], o: Observed): Plan {
   const { act, held, rest } = ask(rules, o, []);
   if (act === undefined) return withoutAct(o, held);
   const overtaking = o.refused === undefined ? undefined : overtake({ act, held, rest }, o, o.refused);
@@ -147,12 +255,12 @@ interface Asked {
   readonly act?: Act;
   readonly held: readonly Held[];
   /** The rules after the one that acts. */
-  readonly rest: readonly Rule[];
+  readonly rest: readonly StagedRule[];
 }
 
 /** Asks the rules in order, until one acts. */
 function ask(
-  rules: readonly Rule[],
+  rules: readonly StagedRule[],
   o: Observed,
   before: readonly Held[],
   takes: (act: Act) => boolean = anyAct,

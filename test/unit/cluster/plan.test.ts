@@ -1,11 +1,11 @@
 // Which act goes first after a refusal, and which rules the plan asks while something is missing.
 import { describe, expect, test } from '@jest/globals';
-import { planWith } from '../../../src/controllers/cluster/plan.ts';
-import { act, wait, yielding, type Rule, type Verdict } from '../../../src/controllers/cluster/gates/rule.ts';
+import { planWith, type StagedRule } from '../../../src/controllers/cluster/plan.ts';
+import { act, wait, yielding, type Verdict } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Reason } from '../../../src/crd/reasons.ts';
 import { observed } from '../../support/observed.ts';
 
-const rule = (name: string, verdict: Verdict | undefined, repairs?: true): Rule => ({
+const rule = (name: string, verdict: Verdict | undefined, repairs?: true): StagedRule => ({
   name,
   does: '',
   avoids: '',
@@ -16,7 +16,7 @@ const rule = (name: string, verdict: Verdict | undefined, repairs?: true): Rule 
 const acts = (reason: Reason) => act(reason, `${reason}.`, [{ kind: 'DeleteBudget', uid: 'u' }]);
 const yields = (reason: Reason) => yielding(acts(reason));
 
-const after = (plan: string | undefined, rules: readonly Rule[]) =>
+const after = (plan: string | undefined, rules: readonly StagedRule[]) =>
   planWith(
     rules,
     observed((o) => (plan === undefined ? o : { ...o, refused: { plan, message: 'no' } })),
@@ -81,11 +81,6 @@ describe('what is missing', () => {
 
   test('holds back the rules that need it', () => {
     expect(after(undefined, [held, { ...rule('scale', acting), needs: ['quorum'] }]).reason).toBe('QuorumLost');
-  });
-
-  test('holds back a rule that names no needs', () => {
-    const { needs: _, ...careful } = rule('new', acting);
-    expect(after(undefined, [held, careful]).reason).toBe('QuorumLost');
   });
 
   test('holds back no other rule', () => {

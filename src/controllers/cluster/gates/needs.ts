@@ -25,8 +25,3 @@ export type Need = keyof typeof needs;
 
 /** `everything`: no rule is asked, whatever it needs. */
 export type Lacks = readonly Need[] | 'everything';
-
-/** Whether a rule is not asked while this is missing. A rule that names no needs has them all. */
-export const lacksNeed = (rule: { readonly needs?: readonly Need[] }, lacks: Lacks): boolean =>
-  lacks === 'everything' ||
-  (rule.needs === undefined ? lacks.length > 0 : lacks.some((need) => rule.needs?.includes(need)));

@@ -1,8 +1,8 @@
-// What a rule is, and what it can answer. A rule reads one observation and nothing else.
+// What a rule is, and what it can answer. A rule reads one observation and nothing else. plan.ts says when it is asked.
 import type { Reason } from '../../../crd/reasons.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Step } from '../steps/step.ts';
-import type { Lacks, Need } from './needs.ts';
+import type { Lacks } from './needs.ts';
 
 export interface Rule {
   /** The name of its file. */
@@ -10,10 +10,6 @@ export interface Rule {
   /** For docs/rules.md: what the rule does, and which danger it avoids. */
   readonly does: string;
   readonly avoids: string;
-  /** The rule is asked only where all of these are met. Absent: every need there is. */
-  readonly needs?: readonly Need[];
-  /** Its acts bring back what is missing: they go first while another act is refused. */
-  readonly repairs?: true;
   /** Undefined: nothing to do and nothing to wait for. */
   readonly decide: (o: Observed) => Verdict | undefined;
 }

@@ -25,7 +25,6 @@ export const bootstrap: Rule = {
   name: 'bootstrap',
   does: 'Creates all first members, and starts them together once all are ready.',
   avoids: 'Two clusters start instead of one, or a member starts on a foreign disk.',
-  needs: ['names', 'valid spec', 'certificates'],
   decide(o) {
     if (isHibernated(o)) return undefined;
     const record = o.cluster.status?.bootstrap;

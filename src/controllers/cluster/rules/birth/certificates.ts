@@ -8,7 +8,6 @@ export const certificates: Rule = {
   name: 'certificates',
   does: 'Waits until the certificates for members with TLS exist.',
   avoids: 'A new Pod trusts no CA, so no other member can connect to it.',
-  needs: ['names'],
   decide(o) {
     if (isHibernated(o) || haveAllCertificates(o)) return undefined;
     // Members without TLS are repaired meanwhile.

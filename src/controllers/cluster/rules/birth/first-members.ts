@@ -20,7 +20,6 @@ export const firstMembers: Rule = {
   name: 'first-members',
   does: 'Chooses the first members, and chooses others if the spec changes before any member starts.',
   avoids: 'Members that possibly have data are replaced by empty ones.',
-  needs: ['names', 'valid spec', 'certificates'],
   decide(o) {
     if (isHibernated(o) || areFirstMembersFinal(o)) return undefined;
     const bootstrap = o.cluster.status?.bootstrap;

@@ -16,8 +16,6 @@ export const latches: Rule = {
   name: 'latches',
   does: 'Notes on each PVC which member runs on it. After that, the member can no longer start on another disk.',
   avoids: 'A container restarts on an empty disk and forgets writes that were acknowledged.',
-  needs: [],
-  repairs: true,
   decide: (o) => foreignCluster(o) ?? latchAndVoid(o) ?? askKubelets(o),
 };
 

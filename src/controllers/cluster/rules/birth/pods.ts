@@ -27,8 +27,6 @@ export const pods: Rule = {
   name: 'pods',
   does: 'Creates missing Pods, and replaces Pods that have ended or cannot run, also without quorum.',
   avoids: 'A cluster stays down because it is down, or a member runs on the disk of another one.',
-  needs: [],
-  repairs: true,
   decide: (o) =>
     isHibernated(o)
       ? undefined

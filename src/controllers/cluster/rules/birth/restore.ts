@@ -28,7 +28,6 @@ export const restore: Rule = {
   name: 'restore',
   does: 'Restores data to the volume of the first member, and then starts this member alone. The data comes from a snapshot, or from an old member after a loss of quorum.',
   avoids: 'A cluster starts empty, or with a part of the data.',
-  needs: ['names', 'valid spec'],
   decide(o) {
     const record = o.cluster.status?.bootstrap;
     if (record === undefined || startsEmpty(record) || isHibernated(o) || latchedClusterID(o) !== undefined)

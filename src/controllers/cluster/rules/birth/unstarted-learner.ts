@@ -32,7 +32,6 @@ export const unstartedLearner: Rule = {
   name: 'unstarted-learner',
   does: 'Starts the learner that etcd knows and that never joined, or removes it.',
   avoids: 'A learner that never starts takes the only place that etcd has for learners.',
-  needs: ['running members', 'user', 'own data', 'quorum', 'right data', 'one membership list', 'no defragmentation'],
   decide(o) {
     const member = o.members.find((m) => isLearner(m) && neverJoined(m));
     if (member === undefined) return undefined;

@@ -30,16 +30,6 @@ export const authentication: Rule = {
   name: 'authentication',
   does: 'Creates users and roles in etcd, sets passwords, and then turns authentication on or off.',
   avoids: 'An application or the operator loses its access to etcd, or a password crosses the network in plain text.',
-  needs: [
-    'valid spec',
-    'running members',
-    'user',
-    'started members',
-    'own data',
-    'quorum',
-    'same data',
-    'one membership list',
-  ],
   decide(o) {
     if (!hasUsers(o)) return undefined;
     const via = viaOf(o);

@@ -17,15 +17,6 @@ export const defragmentation: Rule = {
   name: 'defragmentation',
   does: 'Defragments databases when it pays or an EtcdOperation asks, and says which size the data needs.',
   avoids: 'A database reaches its quota, though it has unused space.',
-  needs: [
-    'running members',
-    'user',
-    'quorum',
-    'same data',
-    'known alarms',
-    'one membership list',
-    'no defragmentation',
-  ],
   decide: (o) => asked(o) ?? due(o) ?? almostFull(o),
 };
 

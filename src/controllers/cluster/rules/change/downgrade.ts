@@ -18,7 +18,6 @@ export const downgrade: Rule = {
   name: 'downgrade',
   does: 'Reports a downgrade that the spec does not ask for, and cancels one that is no longer wanted.',
   avoids: 'No empty member can join during a downgrade, so a replacement never starts.',
-  needs: ['running members'],
   decide(o) {
     const to = downgradeTo(o);
     if (to === undefined) return undefined;

@@ -23,7 +23,6 @@ export const images: Rule = {
   name: 'images',
   does: 'Pulls new images on the nodes of the members, and checks their versions, before any member restarts.',
   avoids: 'A slow registry or a wrong image is found only when a member is down.',
-  needs: ['valid spec', 'running members'],
   decide: (o) => deleteOld(o) ?? createNew(o),
 };
 

@@ -25,7 +25,6 @@ export const restoreInPlace: Rule = {
   name: 'restore-in-place',
   does: 'Replaces the data of the cluster with that of a snapshot, if an EtcdOperation asks for that. Ends the old members, also after a loss of quorum.',
   avoids: 'Old members serve beside the restored one, or the old data ends before the new data is complete.',
-  needs: [],
   decide(o) {
     if (isReplacing(o)) return endOldMembers(o) ?? takeOver(o);
     const { clusterID, restore } = o.cluster.status ?? {};

@@ -48,19 +48,6 @@ export const rollout: Rule = {
   name: 'rollout',
   does: 'Brings members to the spec and version, one at a time, the leader last.',
   avoids: 'A wrong change, or one restart too many, costs quorum.',
-  needs: [
-    'valid spec',
-    'certificates',
-    'running members',
-    'started members',
-    'same data',
-    'right data',
-    'known alarms',
-    'storage',
-    'one membership list',
-    'no defragmentation',
-    'own downgrade',
-  ],
   decide(o) {
     const voters = o.members.filter(isVoter);
     const behind = voters.filter((m) => isOutdated(o, m));

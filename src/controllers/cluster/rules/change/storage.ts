@@ -29,7 +29,6 @@ export const storage: Rule = {
   name: 'storage',
   does: 'Grows volumes to the size in the spec, one at a time.',
   avoids: 'A faulty storage driver damages more than one volume.',
-  needs: ['valid spec', 'running members'],
   decide(o) {
     const leaving = o.members.filter((m) => isVoter(m) && whyOtherMedium(o, m) !== undefined);
     const all = o.members.filter((m): m is OnVolume => hasVolume(o, m) && !leaving.includes(m));

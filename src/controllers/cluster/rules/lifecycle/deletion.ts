@@ -17,7 +17,6 @@ export const deletion: Rule = {
   name: 'deletion',
   does: 'Deletes the PVCs of a deleted cluster where `storage.retention.whenDeleted` is Delete, then removes the finalizer.',
   avoids: 'Data is deleted that was to be kept, or Pods are created again in a cluster that is being deleted.',
-  needs: [],
   decide(o) {
     if (!isBeingDeleted(o)) return undefined;
     if (!hasFinalizer(o)) return waitForKubernetes(o);

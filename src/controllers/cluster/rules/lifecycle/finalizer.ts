@@ -7,7 +7,6 @@ export const finalizer: Rule = {
   name: 'finalizer',
   does: 'Sets the finalizer where PVCs are to be deleted with the cluster, and removes it where they stay.',
   avoids: 'The cluster is deleted before its PVCs are, or its deletion hangs.',
-  needs: [],
   decide(o: Observed): Verdict | undefined {
     const present = deletesPVCs(o);
     // Kubernetes accepts no new finalizer after the deletion has begun, and the rule `deletion` removes ours.

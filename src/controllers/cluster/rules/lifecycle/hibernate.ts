@@ -15,7 +15,6 @@ export const hibernate: Rule = {
   name: 'hibernate',
   does: 'Deletes all Pods at size 0, and keeps members and PVCs.',
   avoids: 'The last Pod that protects a deleted PVC is stopped, and its data is lost.',
-  needs: [],
   decide: (o) =>
     isHibernated(o)
       ? (deletePods(o) ?? reportDeletedClaims(o) ?? reportLostData(o) ?? waitForPods(o) ?? hibernated(o))

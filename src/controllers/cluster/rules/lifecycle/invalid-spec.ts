@@ -7,7 +7,6 @@ export const invalidSpec: Rule = {
   name: 'invalid-spec',
   does: 'Checks the spec again, also against what the members run.',
   avoids: 'An older CRD, or an edit in two steps, lets an invalid spec through.',
-  needs: [],
   decide(o) {
     const found = specProblems(o);
     if (found.length === 0) return undefined;

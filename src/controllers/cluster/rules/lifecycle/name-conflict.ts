@@ -9,7 +9,6 @@ export const nameConflict: Rule = {
   name: 'name-conflict',
   does: 'Finds objects that the operator did not create, with a name that the cluster needs.',
   avoids: 'The operator takes over or deletes an object that another tool needs.',
-  needs: [],
   decide(o) {
     if (o.taken.length === 0) return undefined;
     const objects = o.taken.map(({ object }) => object);

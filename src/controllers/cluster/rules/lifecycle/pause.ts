@@ -9,7 +9,6 @@ export const pause: Rule = {
   name: 'pause',
   does: 'Stops all changes while `spec.paused` or the annotation is true.',
   avoids: 'Two parties change one cluster at the same time.',
-  needs: [],
   decide(o) {
     if (!isPaused(o)) return undefined;
     const how = isPausedByAnnotation(o.cluster)

@@ -7,7 +7,6 @@ export const protection: Rule = {
   name: 'protection',
   does: 'Says where `deletionProtection` is true and nothing enforces it.',
   avoids: 'A user believes that a cluster is protected.',
-  needs: [],
   decide(o: Observed): Verdict | undefined {
     if (!o.cluster.spec.deletionProtection || o.protection === 'enforced') return undefined;
     return o.protection === 'absent' ? absent : unknown;

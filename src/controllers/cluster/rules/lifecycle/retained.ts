@@ -17,7 +17,6 @@ export const retained: Rule = {
   name: 'retained',
   does: 'Takes over PVCs and Pods of an old cluster with the same name, or asks what to do with them.',
   avoids: 'A new cluster starts beside, or over, the data of an old one.',
-  needs: [],
   decide(o) {
     // The notes on the PVCs say which cluster this is, also without the status. Objects with the same cluster ID belong to it: an earlier
     // adoption was interrupted, so it is finished whatever the spec says now.

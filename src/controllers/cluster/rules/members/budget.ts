@@ -14,8 +14,6 @@ export const budget: Rule = {
   name: 'budget',
   does: 'Keeps the PodDisruptionBudget at a quorum of the voters that exist.',
   avoids: 'A drain takes quorum away.',
-  needs: ['names', 'running members', 'quorum'],
-  repairs: true,
   decide(o) {
     if (!o.membership.known) return undefined;
     const isManaged = o.cluster.spec.disruptionBudget === 'Managed';

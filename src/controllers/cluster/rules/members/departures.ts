@@ -33,16 +33,6 @@ export const departures: Rule = {
   name: 'departures',
   does: 'Removes voters that are lost, replaced or not needed, when quorum is safe without them.',
   avoids: 'A removal costs quorum, or data is given up before its replacement has it.',
-  needs: [
-    'running members',
-    'user',
-    'quorum',
-    'right data',
-    'one membership list',
-    'no defragmentation',
-    'own members',
-    'own downgrade',
-  ],
   decide(o) {
     if (!o.membership.known) return undefined;
     return keepMembers(o) ?? removeLost(o) ?? (corruptVoters(o).length > 0 ? removeCorrupt(o) : removeServing(o));

@@ -19,7 +19,6 @@ export const health: Rule = {
   name: 'health',
   does: 'Says which member is down, how many more the cluster can lose, and when the member is replaced.',
   avoids: 'The status looks fine while a member is down.',
-  needs: ['running members', 'started members', 'quorum'],
   decide(o) {
     // Other rules report members that leave, restart or defragment.
     const sick = o.members.filter((m) => isVoter(m) && !isHealthy(m) && !isReportedElsewhere(o, m));

@@ -17,7 +17,6 @@ export const leadership: Rule = {
   name: 'leadership',
   does: 'Moves leadership away from wrong data, from cordoned nodes, and from a leader that takes healthy members for disconnected. Moves it as an EtcdOperation asks.',
   avoids: 'A drain causes an election, or etcd accepts no new members.',
-  needs: ['running members', 'one membership list'],
   decide(o) {
     const leader = leaderOf(o);
     if (leader === undefined || leader.pod?.deleting === true || !canHandOver(o, leader)) return undefined;

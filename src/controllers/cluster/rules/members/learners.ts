@@ -32,20 +32,6 @@ export const learners: Rule = {
   name: 'learners',
   does: 'Promotes a learner that has caught up, and removes one that makes no progress.',
   avoids: 'A voter that is far behind puts quorum at risk.',
-  needs: [
-    'names',
-    'running members',
-    'user',
-    'started members',
-    'own data',
-    'quorum',
-    'right data',
-    'known alarms',
-    'one membership list',
-    'no defragmentation',
-    'own members',
-    'own downgrade',
-  ],
   decide(o) {
     const learner = o.members.find((m) => isLearner(m) && !neverJoined(m));
     if (learner === undefined) return undefined;

@@ -19,7 +19,6 @@ export const leftovers: Rule = {
   name: 'leftovers',
   does: 'Deletes the Pod of a member that has left, and then its PVC, as `storage.retention` says.',
   avoids: 'Data is deleted that the spec does not give up, or the last copy of the data.',
-  needs: ['running members', 'quorum', 'same data', 'right data', 'one membership list'],
   decide(o) {
     // If the members disagree, a member that is missing in one list is possibly still a member.
     if (!o.membership.known || o.membership.disagreeing !== undefined) return undefined;

@@ -13,7 +13,6 @@ export const membership: Rule = {
   name: 'membership',
   does: 'Stops changes while members answer different lists, and reports members that the operator did not create.',
   avoids: 'Members are added or removed by a wrong list.',
-  needs: ['running members', 'started members', 'quorum', 'no defragmentation'],
   decide: (o) => diverged(o) ?? removeStray(o) ?? foreign(o) ?? waitForStray(o),
 };
 

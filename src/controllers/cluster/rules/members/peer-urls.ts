@@ -7,8 +7,6 @@ export const peerURLs: Rule = {
   name: 'peer-urls',
   does: 'Corrects the URL of a member in the membership list, after the member has changed between http and https.',
   avoids: 'Two members that changed cannot find each other.',
-  needs: ['running members', 'started members', 'own data', 'quorum', 'one membership list', 'no defragmentation'],
-  repairs: true,
   decide(o) {
     const m = o.members.find((each) => isVoter(each) && !isAtItsURL(each));
     const via = leaderOf(o)?.name;

@@ -18,8 +18,6 @@ export const roles: Rule = {
   name: 'roles',
   does: 'Keeps role label and readiness of each Pod as etcd has them.',
   avoids: 'Clients, budgets and drains trust a member that cannot serve.',
-  needs: ['running members', 'quorum'],
-  repairs: true,
   decide: (o) => update(o) ?? waitForConnections(o),
 };
 

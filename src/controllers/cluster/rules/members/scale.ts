@@ -20,22 +20,6 @@ export const scale: Rule = {
   name: 'scale',
   does: 'Prepares new members, and adds them to etcd one after another.',
   avoids: "A member with a broken image, volume or node is part of etcd's membership.",
-  needs: [
-    'names',
-    'certificates',
-    'running members',
-    'user',
-    'started members',
-    'own data',
-    'quorum',
-    'right data',
-    'known alarms',
-    'one membership list',
-    'no defragmentation',
-    'own members',
-    'learner slot',
-    'own downgrade',
-  ],
   decide(o) {
     if (!o.membership.known) return undefined;
     const settled = stayingVoters(o).length + (stayingLearner(o) === undefined ? 0 : 1);

@@ -12,7 +12,6 @@ export const addresses: Rule = {
   name: 'addresses',
   does: 'Keeps the Service of each member, which gives the member a fixed address.',
   avoids: 'Members do not find a new Pod for half a minute, because DNS remembers the address of the old Pod.',
-  needs: ['names'],
   decide(o) {
     const steps = o.members.filter((m) => needsAddress(o, m)).flatMap((m) => applyMemberService(o, m));
     const names = listedShortly(steps.map(targetOf));

@@ -18,7 +18,6 @@ export const metadata: Rule = {
   name: 'metadata',
   does: 'Keeps labels and annotations of PVCs, Pods, ConfigMaps and the PodDisruptionBudget as in the spec. No member restarts.',
   avoids: 'The operator or clients no longer find a PVC or a Pod whose labels were removed.',
-  needs: [],
   decide: (o) => yielding(labelClaims(o) ?? labelPods(o) ?? labelOthers(o)),
 };
 

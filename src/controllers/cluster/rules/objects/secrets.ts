@@ -8,6 +8,5 @@ export const secrets: Rule = {
   name: 'secrets',
   does: 'Reports Secrets for TLS that members cannot use.',
   avoids: 'Certificates end, or an edit has no effect, and the status does not say so.',
-  needs: [],
   decide: (o) => (isHibernated(o) || !haveAllCertificates(o) ? undefined : wrongSecret(o)),
 };

@@ -27,7 +27,6 @@ export const services: Rule = {
   name: 'services',
   does: 'Creates and updates the two Services of the cluster, before any Pod.',
   avoids: 'Members look each other up before their names exist, and DNS remembers that for half a minute.',
-  needs: ['names'],
   decide(o) {
     const peers = applyPeers(o);
     const client = applyClient(o);

@@ -16,7 +16,6 @@ export const alarms: Rule = {
   name: 'alarms',
   does: 'Disarms the alarm CORRUPT when all members have the same data, and reports the other alarms of etcd.',
   avoids: 'A false alarm stops writes for hours, or clients write while members have different data.',
-  needs: ['running members'],
   decide: (o) => corrupt(o) ?? unknown(o),
 };
 

@@ -8,7 +8,6 @@ export const defragmenting: Rule = {
   name: 'defragmenting',
   does: 'Waits while a member defragments its database.',
   avoids: 'The member counts as down, or the membership changes meanwhile, and all writes wait.',
-  needs: [],
   decide(o) {
     const silent = o.members.filter(isDefragmenting);
     if (silent.length === 0) return undefined;

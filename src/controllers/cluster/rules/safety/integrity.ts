@@ -21,8 +21,6 @@ export const integrity: Rule = {
   name: 'integrity',
   does: 'Compares the data of members, and notes which ones have other data than most voters.',
   avoids: 'Clients read wrong data, or a member is replaced while it is unknown whose data is right.',
-  needs: [],
-  repairs: true,
   decide: (o) => noteFailedChecks(o) ?? acceptEqual(o) ?? noteDifferent(o) ?? noteSuspects(o) ?? report(o),
 };
 

@@ -36,7 +36,6 @@ export const quorum = {
   name: 'quorum',
   does: 'Says why the operator cannot read the membership list: quorum is lost, members start, or the operator is cut off.',
   avoids: 'The membership is changed by a list that no quorum confirmed.',
-  needs: ['running members', 'started members'],
   decide(o: Observed): Held | undefined {
     if (o.membership.known || latchedClusterID(o) === undefined) return undefined;
     const voters = presumedVoters(o);

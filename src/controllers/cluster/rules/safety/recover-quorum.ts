@@ -26,7 +26,6 @@ export const recoverQuorum: Rule = {
   name: 'recover-quorum',
   does: 'Continues with the data that is left, after so many members are lost that the others are no quorum.',
   avoids: 'Members that only do not answer are given up, and serve clients beside the new cluster.',
-  needs: ['names', 'valid spec', 'running members', 'started members', 'own data'],
   decide(o) {
     const { clusterID, quorumLoss, restore } = o.cluster.status ?? {};
     // The status has said before who is left. So the user sees it, and an operation is refused for the same reasons.

@@ -17,7 +17,6 @@ export const space: Rule = {
   name: 'space',
   does: 'Frees space when a database is full, one member after another, and ends the alarm.',
   avoids: 'A full database accepts no writes until a person comes, or several members are silent at once.',
-  needs: ['running members', 'user', 'quorum', 'same data', 'no defragmentation'],
   decide: (o) => (isRaised(o, 'NOSPACE') ? withoutNeeds(makeRoom(o)) : undefined),
 };
 

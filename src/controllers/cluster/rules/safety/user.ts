@@ -10,7 +10,6 @@ export const user: Rule = {
   name: 'user',
   does: 'Says what to do when etcd asks the operator for a user.',
   avoids: 'The operator tries again and again what etcd refuses.',
-  needs: ['running members', 'started members', 'quorum'],
   decide(o) {
     const asking = voters(o).filter(({ answer }) => answer.asksForUser === true);
     if (asking.length === 0) return undefined;
