@@ -1,6 +1,6 @@
 // Two pages of docs: the rules in their order (docs/rules.md), and every reason with an anchor of its own (docs/reasons.md).
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { needs } from '../../src/controllers/cluster/gates/needs.ts';
 import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
 import { rules } from '../../src/controllers/cluster/plan.ts';
@@ -24,6 +24,31 @@ function fileOf({ name }: Rule): string {
   return `rules/${file}`;
 }
 
+/** Each file of tests, from the checkout, with the files that it imports. */
+function importsOfTests(): ReadonlyMap<string, readonly string[]> {
+  const files = readdirSync(join(checkout, 'test'), { recursive: true, encoding: 'utf8' });
+  const tests = files.filter((file) => file.endsWith('.test.ts')).map((file) => join('test', file));
+  return new Map(tests.sort().map((test) => [test, importsOf(join(checkout, test))]));
+}
+
+const importsOf = (file: string): readonly string[] =>
+  [...readFileSync(file, 'utf8').matchAll(/ from '(\.[^']+)'/g)].map(([, path = '']) => join(dirname(file), path));
+
+const nameOf = (test: string): string => basename(test, '.test.ts');
+
+/** The tests of a rule are those that import it. The ones with its name come first. */
+function testRows(): readonly string[] {
+  const imports = [...importsOfTests()];
+  return rules.map((rule) => {
+    const file = join(cluster, fileOf(rule));
+    const tests = imports.filter(([, imported]) => imported.includes(file)).map(([test]) => test);
+    if (tests.length === 0) throw new Error(`no test imports the rule ${rule.name}`);
+    const rank = (test: string) => Number(nameOf(test) === rule.name) + Number(nameOf(test).startsWith(rule.name));
+    const links = tests.toSorted((a, b) => rank(b) - rank(a)).map((test) => `[${nameOf(test)}](../${test})`);
+    return `| \`${rule.name}\` | ${links.join(', ')} |`;
+  });
+}
+
 const anchor = (reason: string): string => `[\`${reason}\`](reasons.md#${reason.toLowerCase()})`;
 
 export function rulesPage(): string {
@@ -39,7 +64,7 @@ export function rulesPage(): string {
 ${note('src/controllers/cluster/rules')}
 
 The operator decides with these rules. \`src/controllers/cluster/plan.ts\` asks them in this order. A rule reads one observation of the cluster and nothing else.
-A rule has no answer, acts, waits (the wait ends by itself), or is stalled (a person must act). [Architecture](architecture.md#words-of-this-project) defines ticket and other words.
+A rule has no answer, acts, waits (the wait ends by itself), or is stalled (a person must act). [Architecture](architecture.md#words-of-this-project) defines ticket and other words. [The tests of each rule](#the-tests-of-each-rule) are below.
 
 - **The first rule that acts ends the questions.** At most one step of an act changes the membership.
 - **A rule is asked only where its needs are met.** An earlier rule that waits or is stalled names what is missing. A rule that names no needs has all of them.
@@ -60,7 +85,13 @@ ${Object.entries(needs)
   .map(([need, meaning]) => `| ${need} | ${meaning} |`)
   .join('\n')}
 
-[What is proven about the rules](proofs.md) is on a page of its own.
+## The tests of each rule
+
+These files import the rule. Run one with \`npx jest FILE\`. [Simulated clusters](proofs.md) test all rules together.
+
+| rule | tests |
+| --- | --- |
+${testRows().join('\n')}
 `;
 }
 

@@ -28,3 +28,9 @@ test('the texts of the table are short sentences', () => {
 test('docs/rules.md links the reasons of a rule', () => {
   expect(rulesPage()).toMatch(/^\| \[`pause`\].*\(reasons\.md#paused\) \|$/m);
 });
+
+test('docs/rules.md links the tests that import a rule', () => {
+  const row = /^\| `departures` \|.*$/m.exec(rulesPage())?.[0];
+  expect(row).toContain('(../test/unit/cluster/rules/departures.test.ts)');
+  expect(row).not.toContain('/pause.test.ts');
+});
