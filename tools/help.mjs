@@ -1,5 +1,6 @@
 // @ts-check
 // The help of every command, in one place, as plain text: it works in a fresh clone, before anything is installed.
+import { goneBenchmarks } from './bench/gone.mjs';
 
 /** @typedef {'check' | 'test' | 'mutants' | 'explain' | 'demo' | 'cluster' | 'operator' | 'bench' | 'plugin' | 'release' | 'docs' | 'etcd-versions'} Command */
 
@@ -185,45 +186,35 @@ Examples
     summary: 'measures time, memory and CPU, and writes docs/benchmarks.md',
     text: `Usage: npm run bench [-- --only NAME[,NAME...]] [--runs N]
 
-Measures on a local cluster, prints the figures, and writes them to docs/benchmarks.md with date and
-machine. Run it on a machine that does nothing else. Other sections of the page stay as they are. If
-a benchmark fails, its section stays too, the others run, and the exit code is 1.
+Measures on a local cluster, and prints the figures. Run it on a machine that does nothing else.
+docs/benchmarks.md holds one run on one machine, so only a run of all benchmarks writes that page.
+If a benchmark fails, the others run, the page stays as it is, and the exit code is 1.
 
 Options
   --only NAME         only these benchmarks, separated by commas
-  --runs N            how often each comparison runs (default: 3, and 7 for create). With less than
-                      3, the figures are only printed
+  --runs N            how often each time is taken (default: 3, and 7 for create). With less than 3,
+                      the figures are only printed
 
-Comparisons of the operator with the same work by hand
-  create              three members from nothing; 5 minutes
-  outage              all Pods deleted at once; 3 minutes
-  pods                a Pod deleted, and another one as soon as possible; 3 minutes
-  repair              Pod deleted, and volume lost, of a follower and of the leader; 10 minutes
-  drain               every node drained in turn at full speed; 6 minutes
-  change              a change that needs new Pods; 6 minutes
-  tls                 from http to https; only with the operator; 3 minutes
-  scale               from three members to five, and back; 8 minutes
-  versions            from version to version; 11 minutes
+Benchmarks
+  create              three members from nothing
+  repair              the Pod of the leader deleted, and the volume of a follower lost
+  pods                runs repair
+  drain               every node drained in turn at full speed
+  change              a change that needs new Pods
+  scale               from three members to five, and back
+  snapshot            a snapshot, the memory of its agent, and a restore
+  restore             runs snapshot
+  idle                memory, CPU and API requests of the operator when nothing happens
+  fleet               the same with a hundred clusters
 
-Other benchmarks
-  planner             one decision over a cluster of nine members; needs no cluster and no root
-  snapshot            snapshots of 300 MB and 1 GB, the memory of the agent, and restores;
-                      8 minutes
-  idle                memory, CPU and API requests of the operator when nothing happens; 6 minutes
-  corruption          wrong data at the leader, until all members have the same; 4 minutes
-  status              how long the status is behind members killed, hanging, lost, without quorum,
-                      and back; 6 minutes
-  quorum              two of three volumes lost for good, until the next write; 4 minutes
-  space               a full database, until etcd accepts writes again; 4 minutes
-  fleet               memory, CPU and API requests for a hundred clusters when nothing happens;
-                      10 minutes
+Benchmarks that are gone. The command measures nothing for them, and names the test of their subject
+${[...goneBenchmarks].map(([name, test]) => `  ${name.padEnd(20)}${test}`).join('\n')}
 
 ${localClusterNeeds}
 
 Examples
   npm run bench
-  npm run bench -- --only planner
-  npm run bench -- --only outage,pods --runs 1
+  npm run bench -- --only create,change --runs 1
   npm run bench -- --only drain --runs 20`,
   },
   plugin: {

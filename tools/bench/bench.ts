@@ -1,23 +1,19 @@
-// Runs benchmarks, prints their sections, and writes them to docs/benchmarks.md. Most benchmarks need a local cluster.
+// Runs benchmarks, and prints their figures. A run of all of them also writes docs/benchmarks.md.
 import { readFile, writeFile } from 'node:fs/promises';
+import { cpus, loadavg, release, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { checkout, etcdBuilds, type EtcdBuild } from '../build/catalog.mjs';
+import { checkout, versions } from '../build/catalog.mjs';
+import { chosenKubernetes } from '../build/kubernetes.mjs';
+import { exec } from '../cluster/exec.ts';
 import { localGround } from '../ground.ts';
-import { compare, type Comparison } from './compare.ts';
-import { measureCorruption } from './corruption.ts';
-import { fleetSize, measureFleet } from './fleet.ts';
+import { compare } from './compare.ts';
+import { measureFleet } from './fleet.ts';
 import { measureIdle } from './idle.ts';
-import { thisMachine, type Machine } from './machine.ts';
-import type { Benchmark, BenchOptions } from './options.ts';
-import { pageWith } from './page.ts';
-import { measurePlanner } from './planner.ts';
-import { measureQuorum } from './quorum.ts';
-import { measureRestores } from './restore.ts';
-import * as sections from './sections.ts';
-import { measureSnapshots } from './snapshot.ts';
+import { benchmarks, type Benchmark, type BenchOptions } from './options.ts';
+import { pageWith, tablesOf, type Figures } from './page.ts';
+import { measureRestore } from './restore.ts';
+import { measureSnapshot } from './snapshot.ts';
 import type { LocalGround } from './trial.ts';
-import { measureSpace } from './space.ts';
-import { measureTruth } from './truth.ts';
 
 const file = join(checkout, 'docs/benchmarks.md');
 
@@ -26,19 +22,40 @@ const fewestRuns = 3;
 
 type Report = (line: string) => void;
 
-/** If a benchmark fails, its section stays as it was, the others run, and the function throws at the end. */
-export async function bench({ names, runs }: BenchOptions, report: Report): Promise<void> {
+/** If a benchmark fails, the others run, the page stays as it is, and the function throws at the end. */
+export async function bench({ names, gone, runs }: BenchOptions, report: Report): Promise<void> {
+  for (const sentence of gone) report(sentence);
+  if (names.length === 0) return;
   // Before the load of the local cluster.
   const machine = await thisMachine();
-  await using ground = groundOnDemand(names.includes('versions') ? etcdBuilds : [], report);
+  await using ground = groundOnDemand(report);
+  const all: Figures[] = [];
   await oneByOne(names, report, async (name) => {
-    const body = await measure(name, { ground: ground.get, machine, runs, report });
-    report(`\n${body}\n`);
-    if (runs !== undefined && runs < fewestRuns) return report(`fewer than ${fewestRuns} runs: ${file} stays as it is`);
-    const page = await readFile(file, 'utf8').catch(() => '');
-    await writeFile(file, pageWith(page, name, body));
-    report(`written to ${file}`);
+    const figures = await measure(name, ground.get, runs ?? (name === 'create' ? 7 : fewestRuns), report);
+    all.push(figures);
+    report(`\n${tablesOf([figures])}\n`);
   });
+  report(machine);
+  if (names.length < benchmarks.length || (runs ?? fewestRuns) < fewestRuns) {
+    return report(`${file} stays as it is: it needs all benchmarks, with at least ${fewestRuns} runs`);
+  }
+  await writeFile(file, pageWith(await readFile(file, 'utf8'), `${machine}\n\n${tablesOf(all)}`));
+  report(`written to ${file}`);
+}
+
+async function measure(name: Benchmark, ground: GetGround, times: number, report: Report): Promise<Figures> {
+  switch (name) {
+    case 'snapshot': {
+      const saved = await measureSnapshot(times, report);
+      return { compared: [saved.row, await measureRestore(await ground(), times, report)], agentMB: saved.agentMB };
+    }
+    case 'idle':
+      return { costs: [await measureIdle(await ground(), report)] };
+    case 'fleet':
+      return { costs: [await measureFleet(await ground(), report)] };
+    default:
+      return { compared: await compare(await ground(), { name, times, report }) };
+  }
 }
 
 export async function oneByOne<T extends string>(
@@ -64,11 +81,11 @@ export async function oneByOne<T extends string>(
 type GetGround = () => Promise<LocalGround>;
 
 /** One local cluster for all benchmarks that need one. */
-function groundOnDemand(etcd: readonly EtcdBuild[], report: Report): { get: GetGround } & AsyncDisposable {
+function groundOnDemand(report: Report): { get: GetGround } & AsyncDisposable {
   let started: ReturnType<typeof localGround> | undefined;
   return {
     async get() {
-      const ground = await (started ??= localGround({ name: `bench-${process.pid}`, report, etcd }));
+      const ground = await (started ??= localGround({ name: `bench-${process.pid}`, report }));
       const { local } = ground;
       if (local === undefined) throw new Error('benchmarks run inside a local cluster');
       return { ...ground, local };
@@ -80,43 +97,14 @@ function groundOnDemand(etcd: readonly EtcdBuild[], report: Report): { get: GetG
   };
 }
 
-interface Means {
-  readonly ground: GetGround;
-  readonly machine: Machine;
-  readonly runs: number | undefined;
-  readonly report: Report;
-}
-
-/** Benchmarks that are no comparison with work by hand. */
-const others = {
-  planner: async ({ machine }) => sections.plannerSection(measurePlanner(), machine),
-  snapshot: async ({ ground, machine, runs = fewestRuns, report }) => {
-    // Before the load of the local cluster.
-    const saved = await measureSnapshots(runs, report);
-    return sections.snapshotSection(saved, await measureRestores(await ground(), runs, report), machine);
-  },
-  idle: async ({ ground, machine, report }) => sections.idleSection(await measureIdle(await ground(), report), machine),
-  corruption: async ({ ground, machine, runs = fewestRuns, report }) =>
-    sections.corruptionSection(await measureCorruption(await ground(), runs, report), machine),
-  quorum: async ({ ground, machine, runs = fewestRuns, report }) =>
-    sections.quorumSection(await measureQuorum(await ground(), runs, report), machine),
-  space: async ({ ground, machine, runs = fewestRuns, report }) =>
-    sections.spaceSection(await measureSpace(await ground(), runs, report), machine),
-  status: async ({ ground, machine, report }) =>
-    sections.truthSection(await measureTruth(await ground(), report), machine),
-  fleet: async ({ ground, machine, report }) =>
-    sections.fleetSection(fleetSize, await measureFleet(await ground(), report), machine),
-} as const satisfies Readonly<Record<Exclude<Benchmark, Comparison>, (means: Means) => Promise<string>>>;
-
-const isComparison = (name: Benchmark): name is Comparison => !Object.hasOwn(others, name);
-
-/** Resolves to the section. */
-async function measure(name: Benchmark, means: Means): Promise<string> {
-  if (!isComparison(name)) return others[name](means);
-  return measureComparison(name, means);
-}
-
-async function measureComparison(name: Comparison, { ground, machine, runs, report }: Means): Promise<string> {
-  const times = runs ?? (name === 'create' ? 7 : fewestRuns);
-  return sections.comparisonSection(name, await compare(await ground(), { name, times, report }), machine);
+/** In words that another person can compare with. */
+async function thisMachine(): Promise<string> {
+  const containerd = (await exec('containerd', ['--version'])).split(' ')[2]?.replace(/^v/, '');
+  const model = cpus()[0]?.model.trim() ?? 'unknown';
+  return [
+    `Measured on ${new Date().toISOString().slice(0, 10)}, on ${cpus().length} cores (${model === 'unknown' ? process.arch : model})`,
+    `with ${Math.round(totalmem() / 2 ** 30)} GiB of memory. Linux ${release()}, Node ${process.versions.node},`,
+    `Kubernetes ${chosenKubernetes()}, containerd ${containerd}, etcd ${versions.etcd['3.6']}.`,
+    `Load before the start: ${loadavg()[0]?.toFixed(1)}.`,
+  ].join(' ');
 }

@@ -3,18 +3,9 @@ import { randomUUID } from 'node:crypto';
 import type { Api } from '../../test/support/e2e/api.ts';
 import { budgets, claims, pods, services } from '../../test/support/e2e/kinds.ts';
 import type { MemberPod } from '../../test/support/e2e/members.ts';
-import { ask, listMembers, persist, readKey, statusOf } from './gateway.ts';
+import { ask, leads, listMembers, persist, readKey } from './gateway.ts';
 import { loseVolume } from './harm.ts';
-import {
-  budget,
-  clientService,
-  imageOf,
-  memberClaim,
-  memberPod,
-  memberService,
-  peerURL,
-  type PodByHand,
-} from './manifests.ts';
+import { budget, clientService, memberClaim, memberPod, memberService, peerURL, type PodByHand } from './manifests.ts';
 import type { ActByHand } from './probing.ts';
 
 interface Script {
@@ -31,11 +22,11 @@ export async function byHand(script: Script, act: ActByHand, chosen: readonly st
   switch (act.kind) {
     case 'resize': {
       const members = newNames(act.size - names.length);
-      if (names.length === 0) return create(script, { ...act, state: 'new', members });
+      if (names.length === 0) return create(script, { state: 'new', members });
       return members.length > 0 ? join(script, members, names) : leave(script, names.slice(0, -act.size));
     }
-    case 'deletePods':
-      await Promise.all(chosen.map((name) => replacePod(script, name, act)));
+    case 'deletePod':
+      await Promise.all(chosen.map((name) => replacePod(script, name)));
       return;
     case 'loseVolume':
       await Promise.all(chosen.map((name) => loseVolume(api, { namespace, name })));
@@ -43,12 +34,9 @@ export async function byHand(script: Script, act: ActByHand, chosen: readonly st
       return;
     case 'newArgument':
       for (const name of names) {
-        await replacePod(script, name, { args: ['--snapshot-count=20000'] });
+        await replacePod(script, name, ['--snapshot-count=20000']);
         await persist(`${name} serves`, async () => readKey(await addressOf(script, name)));
       }
-      return;
-    case 'version':
-      for (const name of names) await changeImage(script, name, act.version);
   }
 }
 
@@ -124,30 +112,13 @@ async function leave(script: Script, names: readonly string[]): Promise<void> {
   }
 }
 
-interface Replacement {
-  readonly args?: readonly string[];
-  readonly graceSeconds?: number;
-}
-
 /** As `kubectl replace --force` does: the name is free when the old Pod is deleted. */
-async function replacePod(script: Script, name: string, { args, graceSeconds }: Replacement): Promise<void> {
+async function replacePod(script: Script, name: string, args: readonly string[] = []): Promise<void> {
   const { api, namespace, before } = script;
   const members = before.map(({ metadata }) => metadata.name);
-  await api.delete(pods, { namespace, name }, { gracePeriodSeconds: graceSeconds });
+  await api.delete(pods, { namespace, name });
   const pod = memberPod({ namespace, name }, { state: 'existing', members, args });
   await persist(`a new Pod ${name}`, () => api.create(pods, pod));
-}
-
-async function changeImage(script: Script, name: string, version: string): Promise<void> {
-  const { api, namespace } = script;
-  const { spec } = await api.get(pods, { namespace, name });
-  const containers = spec?.containers.map((container) => ({ ...container, image: imageOf(version) }));
-  await api.patch(pods, { namespace, name }, { spec: { containers } });
-  await persist(`${name} serves with ${version}`, async () => {
-    const address = await addressOf(script, name);
-    if ((await statusOf(address)).version !== version) throw new Error('the old version runs');
-    await readKey(address);
-  });
 }
 
 async function addressOf({ api, namespace }: Script, name: string): Promise<string> {
@@ -158,7 +129,7 @@ async function addressOf({ api, namespace }: Script, name: string): Promise<stri
 
 /** A script disturbs the leader last, or not at all. */
 async function leaderLast(found: readonly MemberPod[]): Promise<readonly string[]> {
-  const statuses = await Promise.all(found.map(({ status }) => statusOf(status?.podIP ?? '')));
-  const names = (leader: boolean) => found.filter((_, index) => statuses[index]?.leads === leader);
+  const leading = await Promise.all(found.map(({ status }) => leads(status?.podIP ?? '')));
+  const names = (leader: boolean) => found.filter((_, index) => leading[index] === leader);
   return [...names(false), ...names(true)].map(({ metadata }) => metadata.name);
 }

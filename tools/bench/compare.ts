@@ -1,67 +1,38 @@
 // The same happens to a cluster of the operator and to a cluster that is made by hand. Each run has a new namespace.
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
 import { drainNodes } from './drain.ts';
-import { rowsOf, words, type Measured, type Note, type Row } from './figures.ts';
+import type { Row } from './page.ts';
 import type { By } from './probing.ts';
-import { create, measure, type Step } from './steps.ts';
+import { create, measure, type Measured, type Note, type Step } from './steps.ts';
 import { atRest, inNamespace, written, type ComparedTrial, type LocalGround } from './trial.ts';
-import { changeVersions } from './versions.ts';
 
 const sizes: readonly Step[] = [
-  { title: '3 to 5 members', target: '9 s', act: { kind: 'resize', size: 5 } },
+  { title: '3 to 5 members', act: { kind: 'resize', size: 5 } },
   { title: '5 to 3 members', act: { kind: 'resize', size: 3 } },
 ];
 
 const harms: readonly Step[] = [
-  { title: 'Pod of a follower deleted', target: '4 s', act: { kind: 'deletePods', who: 'follower' } },
-  { title: 'Pod of the leader deleted', target: '4 s', act: { kind: 'deletePods', who: 'leader' } },
-  { title: 'volume of a follower lost', target: '10 s', act: { kind: 'loseVolume', who: 'follower' } },
-  { title: 'volume of the leader lost', target: '10 s', act: { kind: 'loseVolume', who: 'leader' } },
+  { title: 'Pod of the leader deleted', act: { kind: 'deletePod', who: 'leader' } },
+  { title: 'volume of a follower lost', act: { kind: 'loseVolume', who: 'follower' } },
 ];
 
-const outage: Step = {
-  title: 'all Pods deleted',
-  target: '8 s',
-  // A leader that ends in peace looks for a new leader first. Without other members, that takes 7 s.
-  act: { kind: 'deletePods', who: 'all', graceSeconds: 1 },
-};
-
-const twoPods: readonly Step[] = [
-  { title: 'a Pod deleted', act: { kind: 'deletePods', who: 'follower' } },
-  {
-    title: 'another Pod deleted, as soon as the first is Ready',
-    target: '5 s',
-    act: { kind: 'deletePods', who: 'follower' },
-    atOnce: true,
-  },
-];
-
-const newPods: Step = { title: 'another argument of etcd', target: '10 s', act: { kind: 'newArgument' } };
-
-const https: Step = { title: 'http to https', act: { kind: 'https' } };
+const newPods: Step = { title: 'another argument of etcd', act: { kind: 'newArgument' } };
 
 /** What happens in one run. */
 type Run = (trial: ComparedTrial, note: Note) => Promise<void>;
 
 const runs = {
-  create: inSteps([]),
-  outage: inSteps([outage]),
-  pods: inSteps(twoPods),
-  repair: inSteps(harms, harms),
+  create: async (trial, note) => note(await create(trial)),
+  repair: inSteps([], harms),
   drain: drainNodes,
   change: inSteps([newPods], [newPods]),
-  tls: (trial, note) => (trial.by === 'hand' ? Promise.resolve() : inSteps([], [https])(trial, note)),
-  scale: inSteps(sizes, sizes),
-  versions: changeVersions,
+  scale: inSteps([], sizes),
 } as const satisfies Readonly<Record<string, Run>>;
 
-export type Comparison = keyof typeof runs;
-
-function inSteps(quiet: readonly Step[], underWrites: readonly Step[] = []): Run {
+function inSteps(quiet: readonly Step[], underWrites: readonly Step[]): Run {
   return async (trial, note) => {
-    note(await create(trial));
+    await create(trial);
     for (const step of quiet) note(await measure(trial, step));
-    if (underWrites.length === 0) return;
     await atRest(trial);
     const busy = await written(trial);
     for (const { title, act } of underWrites) note(await measure(busy, { title: `${title}, under writes`, act }));
@@ -71,8 +42,8 @@ function inSteps(quiet: readonly Step[], underWrites: readonly Step[] = []): Run
 /** Such a gap is rare, so the logs are saved. */
 const unusualGapMs = 3_000;
 
-export interface Compare {
-  readonly name: Comparison;
+interface Compare {
+  readonly name: keyof typeof runs;
   readonly times: number;
   readonly report: (line: string) => void;
 }
@@ -98,4 +69,18 @@ export async function compare(ground: LocalGround, { name, times, report }: Comp
     }
   }
   return rowsOf(all);
+}
+
+/** Rows in the order of their first figure. */
+export function rowsOf(all: readonly (Measured & { readonly by: By })[]): readonly Row[] {
+  return [...Map.groupBy(all, ({ title }) => title)].map(([title, same]) => ({
+    title,
+    operator: same.filter(({ by }) => by === 'operator'),
+    hand: same.filter(({ by }) => by === 'hand'),
+  }));
+}
+
+function words({ ms, gapMs }: Measured): string {
+  const seconds = `${(ms / 1000).toFixed(1)} s`;
+  return gapMs === undefined ? seconds : `${seconds}, longest gap ${gapMs.toFixed(0)} ms`;
 }

@@ -2,25 +2,24 @@
 import { memberPods } from '../../test/support/e2e/members.ts';
 import { pods } from '../../test/support/e2e/kinds.ts';
 import { drain, nodeNames, setCordoned } from '../../test/support/e2e/nodes.ts';
-import type { Note } from './figures.ts';
 import { clusterName, memberPod } from './manifests.ts';
-import { create } from './steps.ts';
+import { create, type Note } from './steps.ts';
 import { atRest, gapSince, written, type ComparedTrial } from './trial.ts';
 
 export async function drainNodes(trial: ComparedTrial, note: Note): Promise<void> {
-  note(await create(trial));
+  await create(trial);
   await atRest(trial);
   const busy = await written(trial);
   const from = Date.now();
   for (const [index, node] of (await nodeNames(trial)).entries()) {
     const startedAt = Date.now();
     await (trial.by === 'operator' ? drain(trial, node) : drainByHand(trial, node));
-    note({ title: `node ${index + 1} drained`, target: '9 s', ms: Date.now() - startedAt });
+    note({ title: `node ${index + 1} drained`, ms: Date.now() - startedAt });
     await setCordoned(trial, false, node);
   }
   const ms = Date.now() - from;
   await atRest(trial);
-  note({ title: 'all three nodes', target: 'gap 300 ms', ms, gapMs: await gapSince(busy, from) });
+  note({ title: 'all three nodes drained, under writes', ms, gapMs: await gapSince(busy, from) });
 }
 
 /** Without the operator, a person has to create the Pod again. The Pod waits until its node is uncordoned. */

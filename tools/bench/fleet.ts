@@ -1,28 +1,21 @@
 // The benchmark `fleet`: what the operator costs while it looks after a hundred clusters to which nothing happens. They are real to
 // Kubernetes and to the operator; their members are fakes, all in one process inside the local cluster.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { Kind, KubeObject } from '../../src/kube/objects.ts';
 import { etcdClusters } from '../../test/support/e2e/kinds.ts';
 import { makeNamespace } from '../../test/support/e2e/namespace.ts';
 import { until } from '../../test/support/e2e/wait.ts';
 import { schedulerName, storageClassName } from './fleet/layout.ts';
-import { calmMinutes, measureCosts, type Costs } from './idle.ts';
+import { measureCosts, type Costs } from './idle.ts';
 import type { LocalGround } from './trial.ts';
 
-export const fleetSize = 100;
+const fleetSize = 100;
 const size = 3;
 const namespace = 'bench-fleet';
 
-export interface Fleet {
-  /** From the first `apply` until the last cluster was settled. */
-  readonly settledSeconds: number;
-  readonly costs: Costs;
-}
-
 const program = fileURLToPath(new URL('fleet/process.ts', import.meta.url));
 
-export async function measureFleet(ground: LocalGround, report: (line: string) => void): Promise<Fleet> {
+export async function measureFleet(ground: LocalGround, report: (line: string) => void): Promise<Costs> {
   const { api, local } = ground;
   await makeNamespace(api, namespace);
   await api.create(storageClasses, { metadata: { name: storageClassName }, ...volumesAreMadeForClaims });
@@ -37,8 +30,7 @@ export async function measureFleet(ground: LocalGround, report: (line: string) =
   }
 }
 
-async function measure(ground: LocalGround, report: (line: string) => void): Promise<Fleet> {
-  const startedAt = Date.now();
+async function measure(ground: LocalGround, report: (line: string) => void): Promise<Costs> {
   const names = Array.from({ length: fleetSize }, (_, n) => `etcd-${n + 1}`);
   for (const name of names) await applyOne(ground, name);
   await until(`${fleetSize} settled clusters`, async () => {
@@ -48,10 +40,7 @@ async function measure(ground: LocalGround, report: (line: string) => void): Pro
     ).length;
     return settled === fleetSize ? { is: settled } : { seen: `${settled} of them` };
   });
-  const settledSeconds = (Date.now() - startedAt) / 1000;
-  report(`fleet: ${fleetSize} clusters are settled after ${settledSeconds.toFixed(0)} s`);
-  await sleep(calmMinutes * 60_000);
-  return { settledSeconds, costs: await measureCosts(ground, 'fleet', report) };
+  return measureCosts(ground, `${fleetSize} clusters`, report);
 }
 
 async function applyOne({ api }: LocalGround, name: string): Promise<void> {

@@ -37,11 +37,11 @@ export async function readKey(address: string): Promise<void> {
   await ask(address, 'kv/range', { key: Buffer.from('a key that need not exist').toString('base64') });
 }
 
-export async function statusOf(address: string): Promise<{ readonly leads: boolean; readonly version: string }> {
-  const { header, leader, version }: { header: { member_id: string }; leader?: string; version: string } = JSON.parse(
+export async function leads(address: string): Promise<boolean> {
+  const { header, leader }: { header: { member_id: string }; leader?: string } = JSON.parse(
     await ask(address, 'maintenance/status'),
   );
-  return { leads: header.member_id === leader, version };
+  return header.member_id === leader;
 }
 
 /** Tries again until it works: a member can be starting, or an election can be running. */

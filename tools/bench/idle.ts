@@ -1,63 +1,52 @@
-// The benchmark `idle`: what the operator costs while nothing happens to one settled cluster, by its own metrics and by those of the
-// API server.
+// The benchmark `idle`: what the operator costs while nothing happens to one settled cluster, by its own metrics.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { applyCluster, settled } from '../../test/support/e2e/etcdcluster.ts';
 import { pods } from '../../test/support/e2e/kinds.ts';
 import { operatorNamespace } from '../../test/support/e2e/operator.ts';
 import type { Ground } from '../../test/support/e2e/scenario.ts';
-import { growth, sums, total } from './metrics.ts';
 import { clusterName } from './manifests.ts';
 import { inNamespace, type LocalGround } from './trial.ts';
 
 /** For what creation has stirred up to end, and for the garbage to be collected. */
-export const calmMinutes = 2;
-const minutes = 3;
+const calmMs = 60_000;
+const minutes = 1;
 
 /** Memory is looked at so often meanwhile: one look may be just before or just after garbage was collected. */
-const looks = 18;
+const looks = 12;
 const namespace = 'bench-idle';
 
-export interface Replica {
+interface Replica {
   readonly leads: boolean;
   /** One for each look. */
   readonly rssMB: readonly number[];
   /** Of one core. */
   readonly cpuPercent: number;
-  /** By verb and kind. */
-  readonly requestsPerMinute: ReadonlyMap<string, number>;
+  readonly requestsPerMinute: number;
 }
 
 /** Of every replica of the operator, while nothing happens. */
 export interface Costs {
-  readonly minutes: number;
+  readonly title: string;
   readonly replicas: readonly Replica[];
-  /** Requests for EtcdClusters as the API server counted them; few but the operator make any. */
-  readonly countedByServer: number;
 }
 
 export async function measureIdle(ground: LocalGround, report: (line: string) => void): Promise<Costs> {
   return inNamespace(ground, namespace, report, async (trial) => {
     await applyCluster(trial, clusterName, { size: 3 });
     await settled(trial, clusterName);
-    report(`idle: waiting ${calmMinutes} minutes until all is calm`);
-    await sleep(calmMinutes * 60_000);
-    return measureCosts(trial, 'idle', report);
+    return measureCosts(trial, 'one cluster', report);
   });
 }
 
-export async function measureCosts(ground: Ground, what: string, report: (line: string) => void): Promise<Costs> {
-  report(`${what}: measuring for ${minutes} minutes`);
-  const servedBefore = await served(ground);
+export async function measureCosts(ground: Ground, title: string, report: (line: string) => void): Promise<Costs> {
+  report(`${title}: waiting until all is calm, then measuring`);
+  await sleep(calmMs);
   const seen = [await pagesOf(ground)];
   for (let look = 0; look < looks; look++) {
     await sleep((minutes * 60_000) / looks);
     seen.push(await pagesOf(ground));
   }
-  return {
-    minutes,
-    replicas: replicasIn(seen, minutes),
-    countedByServer: ((await served(ground)) - servedBefore) / minutes,
-  };
+  return { title, replicas: replicasIn(seen, minutes) };
 }
 
 /** The metrics of each replica, by the name of its Pod. */
@@ -70,10 +59,6 @@ async function pagesOf({ api }: Ground): Promise<PagesByReplica> {
     api.raw('GET', `/api/v1/namespaces/${operatorNamespace}/pods/${name}:8080/proxy/metrics`);
   const pages = found.map(async ({ metadata: { name } }) => [name, await page(name)] satisfies [string, string]);
   return new Map(await Promise.all(pages));
-}
-
-async function served({ api }: Ground): Promise<number> {
-  return total(await api.raw('GET', '/metrics'), 'apiserver_request_total', { resource: 'etcdclusters' });
 }
 
 /** Throws where a replica was not there all the while, or began anew: what it counted says nothing then. */
@@ -98,12 +83,17 @@ const startedAt = 'process_start_time_seconds';
 function replicaIn(pages: readonly string[], inMinutes: number): Replica {
   const [before, after] = [pages[0] ?? '', pages.at(-1) ?? ''];
   if (total(before, startedAt) !== total(after, startedAt)) throw new Error('a replica was started anew meanwhile');
-  const cpu = total(after, 'process_cpu_seconds_total') - total(before, 'process_cpu_seconds_total');
-  const asked = growth(sums(before, requests, ['verb', 'kind']), sums(after, requests, ['verb', 'kind']));
+  const growth = (metric: string): number => total(after, metric) - total(before, metric);
   return {
     leads: total(after, 'etcd_operator_leading') === 1,
     rssMB: pages.map((page) => total(page, 'process_resident_memory_bytes') / 1e6),
-    cpuPercent: (cpu / (inMinutes * 60)) * 100,
-    requestsPerMinute: new Map([...asked].map(([key, count]) => [key, count / inMinutes])),
+    cpuPercent: (growth('process_cpu_seconds_total') / (inMinutes * 60)) * 100,
+    requestsPerMinute: growth(requests) / inMinutes,
   };
+}
+
+/** The sum of all series of a metric, in the text that Prometheus reads. */
+function total(page: string, metric: string): number {
+  const series = page.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)`, 'gm'));
+  return [...series].reduce((sum, [, value]) => sum + Number(value), 0);
 }

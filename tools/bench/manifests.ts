@@ -14,8 +14,6 @@ const host = ({ namespace, name }: Place): string => `${name}.${namespace}.svc.c
 export const peerURL = (member: Place): string => `http://${host(member)}:2380`;
 export const clientURL = (namespace: string): string => `http://${host({ namespace, name: 'etcd-client' })}:2379`;
 
-export const imageOf = (version: string = versions.etcd['3.6']): string => `gcr.io/etcd-development/etcd:v${version}`;
-
 /** The labels of the operator, so that the same tools find the Pods. Without an EtcdCluster the operator leaves them alone. */
 const clusterLabels = { [labels.name]: 'etcd', [labels.cluster]: clusterName };
 const memberLabels = (member: string) => ({ ...clusterLabels, [labels.member]: member });
@@ -52,12 +50,10 @@ export interface PodByHand {
   /** With data on its volume, etcd ignores the state and the names of all members. */
   readonly state: 'new' | 'existing';
   readonly members: readonly string[];
-  /** X.Y.Z. Default: the version that the operator chooses. */
-  readonly version?: string | undefined;
-  readonly args?: readonly string[] | undefined;
+  readonly args?: readonly string[];
 }
 
-export function memberPod(member: Place, { state, members, version, args = [] }: PodByHand): Pod {
+export function memberPod(member: Place, { state, members, args = [] }: PodByHand): Pod {
   const { namespace, name } = member;
   const list = members.map((one) => `${one}=${peerURL({ namespace, name: one })}`).join();
   return {
@@ -84,7 +80,7 @@ export function memberPod(member: Place, { state, members, version, args = [] }:
       containers: [
         {
           name: 'etcd',
-          image: imageOf(version),
+          image: `gcr.io/etcd-development/etcd:v${versions.etcd['3.6']}`,
           command: ['/usr/local/bin/etcd'],
           args: [
             `--name=${name}`,
@@ -97,7 +93,7 @@ export function memberPod(member: Place, { state, members, version, args = [] }:
             `--initial-cluster-state=${state}`,
             ...args,
           ],
-          // A variable, because 3.4 does not know this argument. Two new members can join at the same time.
+          // Two new members can join at the same time.
           env: [{ name: 'ETCD_MAX_LEARNERS', value: '2' }],
           readinessProbe: { httpGet: { path: '/readyz', port: 2379 }, periodSeconds: 1, timeoutSeconds: 5 },
           resources: { requests: { cpu: '100m', memory: '256Mi' } },

@@ -4,7 +4,7 @@ import { openApi, type Api } from '../../test/support/e2e/api.ts';
 import { etcdClusters, pods } from '../../test/support/e2e/kinds.ts';
 import { isReady, label, uidsOf, type MemberPod } from '../../test/support/e2e/members.ts';
 import { byHand } from './by-hand.ts';
-import { listMembers, persist, readKey, statusOf } from './gateway.ts';
+import { listMembers, persist, readKey, leads } from './gateway.ts';
 import { loseVolume } from './harm.ts';
 import { clusterName } from './manifests.ts';
 import type { Act, Probed, ProbeTask, Who } from './probing.ts';
@@ -20,7 +20,7 @@ async function probe(api: Api): Promise<Probed> {
   const chosen = 'who' in act ? await choose(before, act.who) : [];
   const replaced = act.kind === 'newArgument' ? uidsOf(before) : [];
   const from = Date.now();
-  await (by === 'hand' && act.kind !== 'restore' && act.kind !== 'https'
+  await (by === 'hand' && act.kind !== 'restore'
     ? byHand({ api, namespace, before }, act, chosen)
     : byOperator(api, act, chosen));
   await persist(`${namespace}: ${voters} serving voters`, async () => {
@@ -45,11 +45,8 @@ async function membersOf(api: Api): Promise<MemberPod[]> {
 }
 
 async function choose(found: readonly MemberPod[], who: Who): Promise<readonly string[]> {
-  if (who === 'all') return found.map(({ metadata }) => metadata.name);
-  const age = ({ metadata }: MemberPod): number => Date.parse(metadata.creationTimestamp ?? '');
-  const oldestFirst = [...found].sort((a, b) => age(a) - age(b));
-  const statuses = await Promise.all(oldestFirst.map(({ status }) => statusOf(status?.podIP ?? '')));
-  const chosen = oldestFirst.find((_, index) => statuses[index]?.leads === (who === 'leader'));
+  const leading = await Promise.all(found.map(({ status }) => leads(status?.podIP ?? '')));
+  const chosen = found.find((_, index) => leading[index] === (who === 'leader'));
   if (chosen === undefined) throw new Error(`${namespace} has no ${who}`);
   return [chosen.metadata.name];
 }
@@ -61,7 +58,7 @@ async function byOperator(api: Api, act: Act, chosen: readonly string[]): Promis
   };
   switch (act.kind) {
     case 'resize':
-      return apply({ size: act.size, version: act.version });
+      return apply({ size: act.size });
     case 'restore': {
       const { size, snapshotName } = act;
       const storage = { size: '2Gi', retention: { whenDeleted: 'Delete' } };
@@ -70,14 +67,8 @@ async function byOperator(api: Api, act: Act, chosen: readonly string[]): Promis
     case 'newArgument':
       // Another value each time.
       return apply({ size: 3, etcd: { snapshotCount: 10_000 + (Date.now() % 10_000) } });
-    case 'version':
-      return apply({ size: 3, version: act.version });
-    case 'https':
-      return apply({ size: 3, tls: { client: { mode: 'Allow' }, peer: { mode: 'Require' } } });
-    case 'deletePods':
-      await Promise.all(
-        chosen.map((name) => api.delete(pods, { namespace, name }, { gracePeriodSeconds: act.graceSeconds })),
-      );
+    case 'deletePod':
+      await Promise.all(chosen.map((name) => api.delete(pods, { namespace, name })));
       return;
     case 'loseVolume':
       await Promise.all(chosen.map((name) => loseVolume(api, { namespace, name })));
@@ -92,7 +83,5 @@ async function serves({ status }: MemberPod, found: readonly MemberPod[]): Promi
   const voters = listed.map(({ name = '', isLearner }) => (isLearner === true ? 'a learner' : name));
   const names = found.map(({ metadata }) => metadata.name);
   if (voters.sort().join() !== names.sort().join()) throw notYet;
-  if (act.kind === 'https' && !listed.every(({ peerURLs }) => peerURLs[0]?.startsWith('https:'))) throw notYet;
-  if (act.kind === 'version' && (await statusOf(address)).version !== act.version) throw notYet;
   await readKey(address);
 }

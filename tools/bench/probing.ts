@@ -6,25 +6,20 @@ import type { Cluster } from '../cluster/cluster.ts';
 /** `hand`: a script that works without the operator. */
 export type By = 'operator' | 'hand';
 
-/** `follower`: the one with the oldest Pod, so that two acts in a row never choose the same Pod. */
-export type Who = 'all' | 'leader' | 'follower';
+export type Who = 'leader' | 'follower';
 
 export type Act =
   | ActByHand
   /** A new cluster starts with a snapshot. */
-  | { readonly kind: 'restore'; readonly size: number; readonly snapshotName: string }
-  /** Clients can then use https as well. */
-  | { readonly kind: 'https' };
+  | { readonly kind: 'restore'; readonly size: number; readonly snapshotName: string };
 
 export type ActByHand =
-  /** From nothing, or from another size. Only members that are made by hand get the arguments. */
-  | { readonly kind: 'resize'; readonly size: number; readonly version?: string; readonly args?: readonly string[] }
-  /** Default: the grace period of the Pods. */
-  | { readonly kind: 'deletePods'; readonly who: Who; readonly graceSeconds?: number }
+  /** From nothing, or from another size. */
+  | { readonly kind: 'resize'; readonly size: number }
+  | { readonly kind: 'deletePod'; readonly who: Who }
   | { readonly kind: 'loseVolume'; readonly who: Who }
   /** An argument of etcd that needs new Pods. */
-  | { readonly kind: 'newArgument' }
-  | { readonly kind: 'version'; readonly version: string };
+  | { readonly kind: 'newArgument' };
 
 export interface ProbeTask {
   readonly namespace: string;

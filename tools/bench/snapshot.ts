@@ -13,21 +13,20 @@ import { realEtcd, type Place, type RealGround } from '../../test/support/etcd-g
 import { binaries } from '../build/binaries.ts';
 import { bundleOperator } from '../build/bundle.ts';
 import { operatorSettings } from '../build/operator-image.ts';
+import type { Row } from './page.ts';
 
 type Report = (line: string) => void;
 
-/** The sizes of the database, in MB. */
-const sizes = [300, 1000];
+/** Of the database. */
+const sizeMB = 1000;
 
-export interface Saved {
-  readonly sizeMB: number;
-  readonly agentMs: readonly number[];
-  readonly handMs: readonly number[];
+interface Saved {
+  readonly row: Row;
   /** The most memory that each agent had. */
   readonly agentMB: readonly number[];
 }
 
-export async function measureSnapshots(runs: number, report: Report): Promise<readonly Saved[]> {
+export async function measureSnapshot(runs: number, report: Report): Promise<Saved> {
   const folder = await mkdtemp(join(tmpdir(), 'bench-snapshot-'));
   const ground = await realEtcd('3.6');
   try {
@@ -35,13 +34,9 @@ export async function measureSnapshots(runs: number, report: Report): Promise<re
     const place = ground.place('a');
     ground.start(place, { state: 'new', members: [place], token: 't' }, { quotaBytes: 4 * 2 ** 30 });
     await ready(ground, place);
-    const saved: Saved[] = [];
-    for (const [index, sizeMB] of sizes.entries()) {
-      await fill(place, sizes[index - 1] ?? 0, sizeMB);
-      report(`snapshot: the database has ${sizeMB} MB`);
-      saved.push(await measure(ground, { place, folder, sizeMB, runs }));
-    }
-    return saved;
+    await fill(place);
+    report(`snapshot: the database has ${sizeMB} MB`);
+    return await measure(ground, place, folder, runs);
   } finally {
     await ground.close();
     await rm(folder, { recursive: true, force: true });
@@ -60,9 +55,9 @@ async function ready(ground: RealGround, place: Place): Promise<void> {
 /** Etcd writes the keys of one batch to the disk together. */
 const batch = 8;
 
-async function fill(place: Place, from: number, to: number): Promise<void> {
-  for (let first = from; first < to; first += batch) {
-    const keys = Array.from({ length: Math.min(batch, to - first) }, (_, n) => `key-${first + n}`);
+async function fill(place: Place): Promise<void> {
+  for (let first = 0; first < sizeMB; first += batch) {
+    const keys = Array.from({ length: Math.min(batch, sizeMB - first) }, (_, n) => `key-${first + n}`);
     await Promise.all(keys.map((key) => put(place, key)));
   }
 }
@@ -76,26 +71,22 @@ async function put({ host }: Place, key: string): Promise<void> {
   if (!answer.ok) throw new Error(await answer.text());
 }
 
-interface Ground {
-  readonly place: Place;
-  readonly folder: string;
-  readonly sizeMB: number;
-  readonly runs: number;
-}
-
-async function measure({ etcd }: RealGround, { place, folder, sizeMB, runs }: Ground): Promise<Saved> {
+async function measure({ etcd }: RealGround, place: Place, folder: string, runs: number): Promise<Saved> {
   const { clusterID, memberID } = (await etcd.status(place)).header;
   const etcdctl = (await binaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
-  const [agents, hands] = [[] as Took[], [] as number[]];
+  const [agents, hands] = [[] as Took[], [] as { ms: number }[]];
   for (let run = 0; run < runs; run += 1) {
     const file = join(folder, 'by-hand.db');
     const startedAt = performance.now();
     await promisify(execFile)(etcdctl, ['--endpoints', `${place.host}:2379`, 'snapshot', 'save', file]);
-    hands.push(performance.now() - startedAt);
+    hands.push({ ms: performance.now() - startedAt });
     await rm(file);
     agents.push(await runAgent(folder, taskFor(place, toHex(clusterID), toHex(memberID))));
   }
-  return { sizeMB, handMs: hands, agentMs: agents.map(({ ms }) => ms), agentMB: agents.map(({ mb }) => mb) };
+  return {
+    row: { title: `snapshot of ${sizeMB} MB`, operator: agents, hand: hands },
+    agentMB: agents.map(({ mb }) => mb),
+  };
 }
 
 /** With the defaults of an EtcdSnapshot: compressed, and read back. */

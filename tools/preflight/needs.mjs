@@ -1,6 +1,7 @@
 // @ts-check
 // What a command needs of the machine, and what of that is not there: pure, so that every answer is tested.
 // Looking at the machine and changing it is machine.mjs.
+import { goneBenchmarks } from '../bench/gone.mjs';
 import { clusterBuilds, versions } from '../build/catalog.mjs';
 import { needsGo, recipeOf } from '../build/recipe.mjs';
 
@@ -27,19 +28,21 @@ export function needsOf(command, args) {
   const startsCluster =
     command === 'demo' ||
     (command === 'cluster' && clusterVerb(args) === 'up') ||
-    (command === 'bench' && !measuresNoCluster(args));
+    (command === 'bench' && !measuresNothing(args));
   return startsCluster
     ? { ...nothing, localCluster: true, recipes: clusterBuilds.map((name) => recipeOf(name)) }
     : nothing;
 }
 
 /**
- * `--only planner`, and nothing else: it is pure arithmetic.
+ * All benchmarks that are asked for are gone.
  * @param {readonly string[]} args
  */
-function measuresNoCluster(args) {
-  const words = args.flatMap((arg) => arg.replace(/^--only=?/, '').split(',')).filter((word) => word !== '');
-  return words.length > 0 && words.every((word) => word === 'planner');
+function measuresNothing(args) {
+  const words = args
+    .flatMap((arg) => arg.replace(/^--only=?|^--runs.*|^\d+$/, '').split(','))
+    .filter((word) => word !== '');
+  return words.length > 0 && words.every((word) => goneBenchmarks.has(word));
 }
 
 /**

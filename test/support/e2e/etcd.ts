@@ -47,11 +47,6 @@ export async function valueOf(trial: Trial, member: string, key: string): Promis
   return kvs[0] && Buffer.from(kvs[0].value, 'base64').toString();
 }
 
-/** As etcd does when it finds different data, without a name. */
-export async function raiseCorrupt(trial: Trial, member: string): Promise<void> {
-  await ask(trial, member, 'maintenance/alarm', { action: 'ACTIVATE', memberID: '0', alarm: 'CORRUPT' });
-}
-
 /** As `etcdctl compact` does. */
 export async function compact(trial: Trial, member: string, revision: number): Promise<void> {
   await ask(trial, member, 'kv/compaction', { revision: String(revision) });

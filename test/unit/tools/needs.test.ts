@@ -31,6 +31,8 @@ describe('a command needs', () => {
     ['bench', '', cluster],
     ['bench', '--only planner', nothing],
     ['bench', '--only=planner', nothing],
+    ['bench', '--only tls,space --runs 1', nothing],
+    ['bench', '--runs 1', cluster],
     ['bench', '--only planner,idle', cluster],
     ['bench', '--only planner --only idle', cluster],
     ['cluster', 'up', cluster],
