@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { needs } from '../../src/controllers/cluster/gates/needs.ts';
 import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
-import { rules } from '../../src/controllers/cluster/plan.ts';
+import { rules, stages } from '../../src/controllers/cluster/plan.ts';
 import { reasons } from '../../src/crd/reasons.ts';
 import type { Nature, ReasonFacts } from '../../src/crd/reasons/reason.ts';
 import { checkout } from '../build/catalog.mjs';
@@ -51,32 +51,39 @@ function testRows(): readonly string[] {
 
 const anchor = (reason: string): string => `[\`${reason}\`](reasons.md#${reason.toLowerCase()})`;
 
-export function rulesPage(): string {
-  const rows = rules.map((rule) => {
+function stageSection({ name, does, needs: ofAll, rules: entries }: (typeof stages)[number], index: number): string {
+  const rows = entries.map(({ rule, needs: own }) => {
     const file = fileOf(rule);
     const given = reasonsIn(readFileSync(join(cluster, file), 'utf8'));
-    const wants = rule.needs === undefined ? 'everything' : rule.needs.join(', ') || 'nothing';
+    const wants = own === 'nothing' ? 'not even the needs of its stage' : own.join(', ');
     const link = `[\`${rule.name}\`](../src/controllers/cluster/${file})`;
     return `| ${link} | ${rule.does} | ${rule.avoids} | ${wants} | ${given.map(anchor).join(', ')} |`;
   });
+  return `## Stage ${String(index + 1)}: ${name}
+
+${does}${ofAll.length === 0 ? '' : ` The stage needs: ${ofAll.join(', ')}.`}
+
+| rule | what it does | the danger that it avoids | what else it needs | reasons |
+| --- | --- | --- | --- | --- |
+${rows.join('\n')}
+`;
+}
+
+export function rulesPage(): string {
   return `# The rules
 
 ${note('src/controllers/cluster/rules')}
 
-The operator decides with these rules. \`src/controllers/cluster/plan.ts\` asks them in this order. A rule reads one observation of the cluster and nothing else.
+The operator decides with these rules. \`src/controllers/cluster/plan.ts\` asks them in this order, stage by stage. A rule reads one observation of the cluster and nothing else.
 A rule has no answer, acts, waits (the wait ends by itself), or is stalled (a person must act). [Architecture](architecture.md#words-of-this-project) defines ticket and other words. [The tests of each rule](#the-tests-of-each-rule) are below.
 
 - **The first rule that acts ends the questions.** At most one step of an act changes the membership.
-- **A rule is asked only where its needs are met.** An earlier rule that waits or is stalled names what is missing. A rule that names no needs has all of them.
+- **A rule is asked only where its needs are met.** An earlier rule that waits or is stalled names what is missing.
 - **Kubernetes or etcd can refuse an act.** The next look reports their words, and the operator tries again, less and less often. Meanwhile the rules that repair go first.
 - **A rule that throws is a fault of the operator.** The plan is stalled with the reason \`Bug\`.
+- **When no rule answers, the plan is \`Settled\`.**
 
-| rule | what it does | the danger that it avoids | what it needs | reasons |
-| --- | --- | --- | --- | --- |
-${rows.join('\n')}
-
-When no rule answers, the plan is \`Settled\`.
-
+${stages.map(stageSection).join('\n')}
 ## The needs
 
 | need | met when |
