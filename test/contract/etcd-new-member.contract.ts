@@ -1,6 +1,5 @@
 // What the operator relies on while a new member joins. Its client port is open before it serves clients.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { voidedTicket } from '../../src/etcd/ticket.ts';
 import type { Ground, Place } from '../support/etcd-ground.ts';
 
 const token = 't';
@@ -35,13 +34,12 @@ export function newMemberContract(name: string, prepare: () => Promise<Ground>):
       await until(hasData);
     });
 
-    // Without another start, about half of them wait for seven seconds.
-    test('serves clients soon after another start', async () => {
-      await ground.stop(b);
-      const startedAt = performance.now();
-      ground.start(b, voidedTicket(b, { token }));
-      await until(async () => (await ground.etcd.status(b)).isLearner);
-      expect(performance.now() - startedAt).toBeLessThan(5_000);
+    // About half of them miss their own announcement, and repeat it after seven seconds.
+    test('serves clients without another start, while the log grows', async () => {
+      await until(async () => {
+        await ground.etcd.writeEntries(a, 1);
+        return (await ground.etcd.status(b)).isLearner;
+      });
       expect(await ground.etcd.progress(b)).toMatchObject({ isWaiting: false });
     });
   });

@@ -14,7 +14,6 @@ import { hibernate, hibernateAndResize } from './hibernate.ts';
 import { medium } from './medium.ts';
 import { memberStopped } from './member-stopped.ts';
 import { monitoring } from './monitoring.ts';
-import { newMembers } from './new-members.ts';
 import { nodeCut } from './node-cut.ts';
 import { nodeLost, nodeLostAmidUpgrade } from './node-lost.ts';
 import { onlyMember } from './only-member.ts';
@@ -112,7 +111,6 @@ export const scenarios: readonly Scenario[] = [
   ...create,
   tlsFromTheStart,
   restricted,
-  newMembers,
   operatorKilledOften,
   operatorKilled,
   operatorFrozen,

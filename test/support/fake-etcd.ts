@@ -124,7 +124,7 @@ export class FakeEtcd implements Etcd {
     return { leads: this.#isQuorum(leader, connected), voters: voters.map(({ name }) => name), serving: reached };
   }
 
-  readonly missAnnouncements = (): void => void (this.#raft.missesAnnouncements = true);
+  readonly missAnnouncements = (ticks: number): void => void (this.#raft.announcementTicks = ticks);
 
   /** The member on this host stays so many entries behind the leader; zero lets it catch up. */
   holdBack(host: string, entries: number): void {

@@ -114,8 +114,8 @@ export const votersOf = (run: Running) => membershipOf(run).members.filter((memb
 
 export class FakeRaft {
   readonly running = new Map<string, Running>();
-  /** The raft snapshot of each new learner has its first announcement already: it serves clients after another start. */
-  missesAnnouncements = false;
+  /** Above 0, the raft snapshot of each new learner has its first announcement already. The learner repeats it after so many ticks. */
+  announcementTicks = 0;
   cut = new Set<string>();
   /** Entries that a host stays behind by. */
   lag = new Map<string, number>();
@@ -133,7 +133,7 @@ export class FakeRaft {
   fork(copyDisk: CopyDisk): FakeRaft {
     const fork = new FakeRaft(this.#learnerTicks);
     for (const [host, run] of this.running) fork.running.set(host, { ...run, disk: copyDisk(run.disk) });
-    fork.missesAnnouncements = this.missesAnnouncements;
+    fork.announcementTicks = this.announcementTicks;
     fork.cut = new Set(this.cut);
     fork.lag = new Map(this.lag);
     fork.persisted = new Map(this.persisted);
@@ -268,7 +268,7 @@ export class FakeRaft {
     const leader = this.leaderSeenBy(run);
     const self = membershipOf(run).members.find(({ id }) => id === run.memberID);
     if (run.serves || leader === undefined || self === undefined) return;
-    const isMissed = this.missesAnnouncements && self.isLearner && run.startedAt === 0;
+    const isMissed = self.isLearner && run.startedAt === 0 && run.fed < this.announcementTicks;
     if (isMissed && self.clientURLs.length > 0) return;
     const clientURL = run.peerURL.replace(/:\d+$/, ':2379');
     this.append(leader, { type: 'publish', id: run.memberID, name: run.name, clientURL, by: run.version });

@@ -53,7 +53,7 @@ export function statusOf(pod: Pod, { ip, started, state, last }: Sandbox, isRead
       {
         name: 'etcd',
         image: '',
-        imageID: imageIDOf(pod),
+        imageID: '',
         ready: isReady,
         restartCount: 0,
         ...withoutUndefined({
@@ -65,9 +65,5 @@ export function statusOf(pod: Pod, { ip, started, state, last }: Sandbox, isRead
     ],
   };
 }
-
-/** By digest, as of an image from a registry. */
-const imageIDOf = ({ spec }: Pod): string =>
-  `${(spec?.containers[0]?.image ?? '').replace(/(:[^:/]+)?(@.*)?$/, '')}@sha256:${'0'.repeat(64)}`;
 
 const uidOf = ({ metadata }: Pod): string => metadata?.uid ?? '';

@@ -16,7 +16,7 @@ export function answersOf(w: World): (m: WorldMember) => Answer {
 }
 
 function whyNot(m: WorldMember) {
-  if (runs(m) && m.fault === 'waits') return { why: 'no answer', applied: farBehind };
+  if (runs(m) && m.fault === 'waits') return { why: 'no answer', announcing: true as const };
   if (runs(m) && m.serves === 'no') return { why: 'it starts', refused: true as const };
   return { why: 'no answer', ...(runs(m) && m.fault === 'defragments' ? { defragmenting: true as const } : {}) };
 }

@@ -251,14 +251,10 @@ const imageChange: Dangers = {
   ...onlyRestarts,
   ...starting,
   'gives another image to a Pod that has to be made anew': ({ m }) => m.outdated === 'pod',
-  'gives a member that serves an image that nobody has seen': ({ m }) => isUp(m) && !m.tried && !isWaitingLearner(m),
-  'gives a Pod the image that it has': (c) => !isBehind(c.before, c.m, versionAfter(c)) && !isWaitingLearner(c.m),
-  'starts a member anew that is learning': ({ m, before }) =>
-    m.listed === 'learner' && isUp(m) && before.size > 0 && !isWaitingLearner(m),
+  'gives a member that serves an image that nobody has seen': ({ m }) => isUp(m) && !m.tried,
+  'gives a Pod the image that it has': (c) => !isBehind(c.before, c.m, versionAfter(c)),
+  'starts a member anew that is learning': ({ m, before }) => m.listed === 'learner' && isUp(m) && before.size > 0,
 };
-
-/** It has its data, and serves clients sooner after another start. */
-const isWaitingLearner = (m: WorldMember): boolean => m.listed === 'learner' && m.fault === 'waits' && !m.behind;
 
 const claimDeletion: Dangers = {
   ...claimsByData,

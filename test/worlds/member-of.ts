@@ -94,14 +94,9 @@ function podOf(m: WorldMember): PodFacts {
     finished: m.pod === 'finished',
     ...(tls && { tls }),
     ...(m.touched ? { touched: now } : {}),
-    ...restartOf(m),
     container: containerOf(m),
   };
 }
-
-/** The kubelet reports the digest. */
-const restartOf = ({ fault, image }: WorldMember): Pick<PodFacts, 'imageWithDigest'> =>
-  fault === 'waits' ? { imageWithDigest: `etcd:v${image}` } : {};
 
 const areProbesWell = (m: WorldMember): boolean =>
   m.pod === 'running' && !['hangs', 'apart', 'unheard'].includes(m.fault) && m.node !== 'lost' && m.node !== 'gone';

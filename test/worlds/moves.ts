@@ -114,7 +114,11 @@ const byPod: Readonly<Record<WorldMember['pod'], (m: WorldMember, w: World) => C
   crashed: (m, w) => (start(w, m).data ? 'start' : {}),
   deleting: (m) => (m.node === 'lost' ? {} : ended(m)),
   running: (m) =>
-    isThrownOut(m) ? { pod: 'crashed', serves: 'no' } : m.fault === 'defragments' ? { fault: 'none' } : {},
+    isThrownOut(m)
+      ? { pod: 'crashed', serves: 'no' }
+      : ['defragments', 'waits'].includes(m.fault)
+        ? { fault: 'none' }
+        : {},
   finished: () => ({}),
 };
 

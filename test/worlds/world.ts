@@ -135,7 +135,7 @@ export interface WorldMember {
   /**
    * Something is wrong with it that does not pass: its Pod stays `pending`, etcd `crashes` at every start (`unfit`: because of the spec) or `differs` from the others and ends at the check at boot,
    * it `hangs`, never catches up (`slow`), is reached by others but not by us (`unseen`) nor by its kubelet (`unheard`), by us but not by
-   * others (`apart`), by its kubelet only (`alone`), by the leader only (`loose`), takes the others for disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement until it is started again.
+   * others (`apart`), by its kubelet only (`alone`), by the leader only (`loose`), takes the others for disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement for a moment.
    */
   readonly fault: Fault;
   /** Its client port is open, and who of the others sees it: after a start first the leader. */

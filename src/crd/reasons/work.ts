@@ -33,7 +33,7 @@ export const workReasons = {
   RemovingBudget: work('The operator deletes the PodDisruptionBudget.'),
   AddingLearner: work('A new member joins as a learner. A learner has no vote yet.'),
   UpdatingMemberURL: work('The operator corrects the URL of a member that has changed between http and https.'),
-  StartingLearner: work('The operator starts a new learner, or starts it again so that it serves clients sooner.'),
+  StartingLearner: work('The operator starts a new learner.'),
   PromotingLearner: work('A learner has caught up and becomes a voter.'),
   RemovingLearner: work('The operator removes a learner that never started, makes no progress, or is not needed.'),
   ComparingData: work(

@@ -21,10 +21,10 @@ const stories: readonly Story[] = [
   { title: 'three voters become one', before: 3, change: (ground) => ground.resize(1), size: 1 },
   { title: 'five voters become three', before: 5, change: (ground) => ground.resize(3), size: 3 },
   {
-    title: 'three voters become five, and etcd has to be started twice in each new one',
+    title: 'three voters become five, and each new one misses its own announcement',
     before: 3,
     change: (ground) => {
-      ground.etcd.missAnnouncements();
+      ground.etcd.missAnnouncements(4);
       return ground.resize(5);
     },
     size: 5,

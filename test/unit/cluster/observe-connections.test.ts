@@ -105,10 +105,9 @@ describe('a new learner', () => {
     ]);
   });
 
-  test('has a tenth of a second to hear its own announcement, and then says how far it is', async () => {
+  test('has a tenth of a second to hear its own announcement, and then counts as announcing', async () => {
     const waiting = { applied: 7, isWaiting: true, isCopying: false };
-    expect(await seen(waiting)).toEqual([{ ...silent, applied: 7 }, [100]]);
-    expect(await seen(waiting, { ...waiting, applied: 9 })).toEqual([{ ...silent, applied: 9 }, [100]]);
+    expect(await seen(waiting)).toEqual([{ ...silent, announcing: true }, [100]]);
     expect(await seen(waiting, { ...waiting, isWaiting: false })).toEqual([silent, [100, undefined]]);
   });
 

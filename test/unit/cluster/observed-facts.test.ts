@@ -51,36 +51,6 @@ describe('a Pod', () => {
   });
 });
 
-describe('the same image with its digest', () => {
-  const digest = `sha256:${'0'.repeat(64)}`;
-  const found = (image: string, imageID: string, changes: { imagePullPolicy?: string; written?: string } = {}) => {
-    const { written = image, ...policy } = changes;
-    const status = { name: 'etcd', image, imageID, ready: true, restartCount: 0 };
-    const annotations = { 'etcdoperator.dev/images': `etcd=${written}` };
-    return podFacts(
-      podWith(
-        { containerStatuses: [status] },
-        { metadata: { name, annotations }, spec: { containers: [{ name: 'etcd', image, ...policy }] } },
-      ),
-    ).imageWithDigest;
-  };
-
-  test('is known if the kubelet reports the digest', () => {
-    expect(found('host:5000/etcd:v1', `host:5000/etcd@${digest}`)).toBe(`host:5000/etcd:v1@${digest}`);
-  });
-
-  test.each<[string, ...Parameters<typeof found>]>([
-    ['the kubelet reports no digest', 'host/etcd:v1', digest],
-    ['the kubelet reports another repository', 'host/etcd:v1', `import/etcd@${digest}`],
-    ['the repository only begins like that', 'host:5000/etcd:v1', `host@${digest}`],
-    ['the image has a digest already', `host/etcd:v1@${digest}`, `host/etcd@${digest}`],
-    ['each start asks the registry', 'host/etcd:v1', `host/etcd@${digest}`, { imagePullPolicy: 'Always' }],
-    ['a webhook replaced the image', 'host/etcd:v1', `host/etcd@${digest}`, { written: 'other/etcd:v1' }],
-  ])('is not used if %s', (_, ...is) => {
-    expect(found(...is)).toBeUndefined();
-  });
-});
-
 describe('the result of the probes', () => {
   const factsOf = (is: { readonly ready: string; readonly since?: string; readonly startedAt?: string }) => {
     const { ready, since, startedAt } = is;

@@ -5,11 +5,11 @@ import type { Observed } from '../observed/observed.ts';
 import type { PodFacts } from '../observed/pod.ts';
 import { isDisconnected } from './connections.ts';
 import { isInconsistent } from './data.ts';
-import { healthyVoters, isHealthy, isLearner, isVoter, lagOf, raftIndexOf } from './members.ts';
+import { healthyVoters, isHealthy, isLearner, isVoter, lagOf } from './members.ts';
 import { isOnDeadNode } from './nodes.ts';
 import { isOutdated, hasSameSpec, membersBehind } from './outdated.ts';
 import { isDefragmenting } from './space.ts';
-import { downStreak, seenFor, seenSince, unstartedStreak } from './streaks.ts';
+import { downStreak, seenFor, seenSince, stuckStreak, unstartedStreak } from './streaks.ts';
 
 /**
  * The Pod or its node is visibly down, and no healthy voter is connected to the member. The spec is not the cause. That
@@ -127,11 +127,8 @@ function isNoNearer(o: Observed, m: Member): boolean {
 export const isSilent = (m: Member): boolean =>
   isLearner(m) && m.listed?.published === true && m.pod?.container.state === 'running' && !m.answer.reachable;
 
-/**
- * The learner has applied all that the leader had when the list of members had its announcement. So it does not hear this announcement, and waits
- * until it repeats it.
- */
-export function isWaiting(o: Observed, m: Member): boolean {
-  const applied = m.answer.reachable ? undefined : m.answer.applied;
-  return isSilent(m) && applied !== undefined && applied >= raftIndexOf(o);
-}
+/** The learner waits for its own announcement, and no longer than is usual. That can outlast the shortest `recovery.replaceAfter`. */
+export const isAnnouncing = (o: Observed, m: Member): boolean =>
+  !m.answer.reachable && m.answer.announcing === true && !seenFor(o, stuckStreak(m), announcingMs);
+
+const announcingMs = 30_000;

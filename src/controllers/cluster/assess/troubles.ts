@@ -1,5 +1,6 @@
 // What keeps a member from running or answering, in the words that `status.members` and plans show. Pure.
 import { listed, listedShortly } from '../../../values/sentence.ts';
+import type { Unreachable } from '../observed/answer.ts';
 import type { ContainerFacts } from '../observed/container.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -17,7 +18,12 @@ export function troubleOf(m: Member): string {
   if (state !== 'running') return whyNotRunning(m, message === '' ? `its Pod is ${state}` : message);
   if (m.answer.reachable) return whyNotServing(m, m.answer);
   if (isDefragmenting(m)) return 'it gives unused space back to the disk, and answers when that is done';
-  return m.answer.refused === true ? whyRefused(m.pod.container) : m.answer.why;
+  return whyNoAnswer(m.answer, m.pod.container);
+}
+
+function whyNoAnswer(answer: Unreachable, container: ContainerFacts): string {
+  if (answer.refused === true) return whyRefused(container);
+  return answer.announcing === true ? 'it serves no clients until etcd has confirmed its address' : answer.why;
 }
 
 /** While the kubelet starts etcd again and again, the last end says more. */

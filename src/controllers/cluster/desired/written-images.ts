@@ -20,25 +20,5 @@ export const containersOf = ({ spec }: Pod): readonly Raw<V1Container>[] => [
   ...(spec?.containers ?? []),
 ];
 
-/**
- * The image of a running container, with the digest that its kubelet reports. This text names the same image, but Kubernetes starts the
- * container again for it. Undefined if a start could need the registry, or if the text has a digest already.
- */
-export function imageWithDigest(pod: Pod, container: string): string | undefined {
-  const made = containersOf(pod).find(({ name }) => name === container);
-  const status = pod.status?.containerStatuses?.find(({ name }) => name === container);
-  if (made?.image === undefined || status === undefined) return undefined;
-  return made.imagePullPolicy === 'Always' || hasReplacedImage(pod)
-    ? undefined
-    : withDigest(made.image, status.imageID);
-}
-
-/** Kubelets name some images by another repository. The node would not find the digest under this one. */
-function withDigest(image: string, imageID: string): string | undefined {
-  const [, repository] = /^([^@]+):[^:/@]+$/.exec(image) ?? [];
-  if (repository === undefined || !imageID.startsWith(`${repository}@`)) return undefined;
-  return `${image}${imageID.slice(repository.length)}`;
-}
-
 export const hasReplacedImage = (pod: Pod): boolean =>
   containersOf(pod).some(({ name, image }) => ![image, undefined].includes(writtenImage(pod, name)));

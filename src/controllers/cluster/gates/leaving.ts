@@ -2,7 +2,7 @@
 import { replaceAfterMs } from '../../../crd/recovery.ts';
 import { oncePerObject } from '../../../values/memo.ts';
 import { whyDiskLost, whyLost } from '../assess/data.ts';
-import { isDown, isStuck } from '../assess/down.ts';
+import { isAnnouncing, isDown, isStuck } from '../assess/down.ts';
 import { specProblems, wantedSize } from '../assess/effective-spec.ts';
 import { isInMemory, isLeavingMemory } from '../assess/medium.ts';
 import { isHealthy, isLearner, isVoter, leaderOf, neverJoined, voterCount } from '../assess/members.ts';
@@ -145,6 +145,10 @@ function ofLearner(o: Observed, m: Member): Leaving | undefined {
   if (losing !== undefined) return { kind: 'LosesData', why: losing };
   if (isCopyInDoubt(o)) return { kind: 'Corrupt', why: 'it has possibly copied wrong data' };
   if (failsOnEarlierSpec(o, m)) return { kind: 'Stuck', why: 'it did not run with an earlier spec' };
+  return isAnnouncing(o, m) ? undefined : ofStuckLearner(o, m);
+}
+
+function ofStuckLearner(o: Observed, m: Member): Leaving | undefined {
   const after = replaceAfterMs(o.cluster.spec);
   if (after === undefined || !isStuck(o, m) || !seenFor(o, stuckStreak(m), after)) return undefined;
   return { kind: 'Stuck', why: `it has made no progress for ${o.cluster.spec.recovery.replaceAfter}` };

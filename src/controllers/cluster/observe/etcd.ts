@@ -112,7 +112,7 @@ async function askLearner(etcd: Etcd, asked: Asked): Promise<Reply> {
   const reply = await askAsUser(etcd, asked, hearingMs);
   if (reply.answer.reachable) return reply;
   const later = (await etcd.progress(endpointOf(asked))) ?? progress;
-  return later.isWaiting ? { ...reply, answer: { ...reply.answer, applied: later.applied } } : askAsUser(etcd, asked);
+  return later.isWaiting ? { ...reply, answer: { ...reply.answer, announcing: true } } : askAsUser(etcd, asked);
 }
 
 const copying: Answer = { reachable: false, why: 'it copies the data of the leader', copying: true };

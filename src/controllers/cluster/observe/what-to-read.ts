@@ -189,7 +189,7 @@ const mayNeedSpace = (o: Pick<Observed, 'members' | 'tasks'>): boolean =>
 
 /** It possibly defragments its database. Of a learner that waits, the operator knows more already. */
 const isSilentProcess = ({ answer, pod }: Member): boolean =>
-  pod?.container.state === 'running' && isSilent(answer) && !('applied' in answer);
+  pod?.container.state === 'running' && isSilent(answer) && !('announcing' in answer);
 
 /** The first members usually answer within two seconds. */
 export const isFirstStartLong = ({ status }: EtcdCluster, now: number): boolean =>

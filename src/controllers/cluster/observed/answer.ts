@@ -28,8 +28,8 @@ export type Answer =
       readonly leaderless?: true;
       /** etcd runs without any data: it ended at its first start, before it had written the membership. Read only while first members start. */
       readonly hasEmptyLog?: true;
-      /** Raft log entries that a new learner has applied. It has the data, and waits for its own announcement. */
-      readonly applied?: number;
+      /** A new learner has data, and serves clients when it finds the announcement of its own address in the raft log. */
+      readonly announcing?: true;
       /** A new learner gets the data of the leader. */
       readonly copying?: true;
     }
@@ -76,7 +76,7 @@ export type Answer =
 /** A host that refuses the connection is reachable: its etcd starts or stops. */
 export const isSilent = (answer: Answer): boolean => !answer.reachable && answer.refused !== true;
 
-type Unreachable = Extract<Answer, { reachable: false }>;
+export type Unreachable = Extract<Answer, { reachable: false }>;
 type Reachable = Extract<Answer, { reachable: true }>;
 export type Metrics = Pick<
   Reachable,

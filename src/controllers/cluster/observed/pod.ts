@@ -6,7 +6,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { containerName, volumeName } from '../desired/container.ts';
 import type { Role } from '../desired/names.ts';
 import { tlsOfPod, type PodTLS } from '../desired/tls.ts';
-import { hasReplacedImage, imageWithDigest } from '../desired/written-images.ts';
+import { hasReplacedImage } from '../desired/written-images.ts';
 import { containerFacts, hasEnded, stateOf, type ContainerFacts } from './container.ts';
 import { notesOfOthers, orphanFacts } from './metadata.ts';
 
@@ -45,8 +45,6 @@ export interface PodFacts {
   readonly changing?: true;
   /** A webhook replaced the image when the Pod was created. */
   readonly imageReplaced?: true;
-  /** Another text for the same image, with its digest. Absent if the container cannot start again that way. */
-  readonly imageWithDigest?: string;
   /** When the operator last notified the kubelet; milliseconds since the epoch. */
   readonly touched?: number;
   /** The Pod has no owner: its cluster was deleted with cascade=orphan. */
@@ -117,7 +115,6 @@ function containerOf(pod: Pod) {
     containerID,
     changing: isFormer ? (true as const) : undefined,
     imageReplaced: hasReplacedImage(pod) ? (true as const) : undefined,
-    imageWithDigest: imageWithDigest(pod, containerName),
   };
 }
 

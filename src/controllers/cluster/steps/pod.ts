@@ -108,21 +108,6 @@ export const evictPod: typeof deletePod = ({ name, pod }) =>
 export const touch = (o: Observed, m: Member): PodStep[] =>
   m.pod === undefined ? [] : [{ kind: 'TouchPod', member: m.name, uid: m.pod.uid, at: String(o.now) }];
 
-/** In the same Pod. Kubernetes restarts a container only for another image, and another text for the same image is enough. */
-export const restartContainer = ({ name, pod }: Member): PodStep[] =>
-  pod?.imageWithDigest === undefined
-    ? []
-    : [
-        {
-          kind: 'ChangeImage',
-          member: name,
-          uid: pod.uid,
-          image: pod.imageWithDigest,
-          imageHash: pod.imageHash,
-          former: pod.containerID ?? '',
-        },
-      ];
-
 const withGate = (o: Observed, step: SetInQuorum) => ({
   apiVersion: 'v1',
   kind: 'Pod',

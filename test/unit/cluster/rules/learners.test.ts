@@ -9,7 +9,6 @@ import {
   member,
   members,
   observed,
-  pod,
   published,
   running,
   seenBefore,
@@ -17,26 +16,17 @@ import {
   unreachable,
   voter,
   withSpec,
-  type Modifier,
 } from '../../../support/observed.ts';
 import { connectedTo, since } from '../../../support/fates.ts';
-import { table, type Case } from '../../../support/rule-table.ts';
+import { table } from '../../../support/rule-table.ts';
 
 const silent = members(member('a', voter()), member('b', learner(), published(), unreachable()));
 
-/** `b` has so many of 1000 log entries, and serves no clients yet. */
-function waiting(applied: number, { dbSize = 20_480, canRestart = true } = {}): Modifier {
-  const texts = canRestart ? { imageWithDigest: 'etcd:v3.6.16@sha256:00' } : {};
-  const answer = unreachable('no answer within 100 ms', { applied });
-  return members(member('a', voter(), running({ dbSize })), member('b', learner(), published(), pod(texts), answer));
-}
-const waits: Case['says'] = {
-  kind: 'wait',
-  reason: 'WaitingForLearner',
-  message: 'The learner shop-bbbbb cannot become a voter yet: no answer within 100 ms.',
-  next: 'If the learner makes no progress for 5m, the operator replaces it.',
-  holds: [],
-};
+const announcing = members(
+  member('a', voter()),
+  member('b', learner(), published(), unreachable('no answer within 100 ms', { announcing: true })),
+);
+const impatient = withSpec({ recovery: { replaceAfter: '10s' } });
 
 table(learners, {
   'no learner': {
@@ -52,27 +42,25 @@ table(learners, {
       holds: [],
     },
   },
-  'a learner that has its data and serves no clients is started again': {
-    given: observed(waiting(1000)),
+  'a learner that waits for its own announcement stays, also for longer than replaceAfter': {
+    given: observed(announcing, impatient, since('stuck b1', 29_000)),
     says: {
-      kind: 'act',
-      reason: 'StartingLearner',
+      kind: 'wait',
+      reason: 'WaitingForLearner',
       message:
-        'The operator starts etcd in shop-bbbbb again. Otherwise the new member would serve clients some seconds later.',
-      steps: ['ChangeImage shop-bbbbb'],
+        'The learner shop-bbbbb cannot become a voter yet: it serves no clients until etcd has confirmed its address.',
+      next: 'This usually takes about 7 s.',
+      holds: [],
     },
   },
-  'a learner without all data is not started again': {
-    given: observed(waiting(999)),
-    says: waits,
-  },
-  'a learner is started again only once': {
-    given: observed(waiting(1000, { canRestart: false })),
-    says: waits,
-  },
-  'with a large database, another start would take longer, and clients would notice it': {
-    given: observed(waiting(1000, { dbSize: 32 * 1024 ** 2 + 1 })),
-    says: waits,
+  'a learner whose announcement never comes is removed': {
+    given: observed(announcing, impatient, since('stuck b1', 30_000)),
+    says: {
+      kind: 'act',
+      reason: 'RemovingLearner',
+      message: 'The operator removes the learner shop-bbbbb, because it has made no progress for 10s.',
+      steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'],
+    },
   },
   'in an idle cluster, a learner that serves no clients gets the log entry that it possibly waits for': {
     given: observed(silent, since('silent b1', 3_000), since('quiet b1 1000', 3_000)),

@@ -3,11 +3,10 @@
 import { replaceAfterMs } from '../../../../crd/recovery.ts';
 import { peerPort } from '../../../../etcd/arguments.ts';
 import { isConnected } from '../../assess/connections.ts';
-import { caughtUp, isWaiting } from '../../assess/down.ts';
+import { caughtUp, isAnnouncing } from '../../assess/down.ts';
 import { wantedSize } from '../../assess/effective-spec.ts';
 import { isLatched } from '../../assess/identity.ts';
 import {
-  answerOf,
   healthyVoters,
   isHealthy,
   isLearner,
@@ -22,11 +21,10 @@ import { heldNewcomers, mayVote, newcomers } from '../../assess/newcomers.ts';
 import { quietStreak, seenFor, seenSince, silentStreak, stuckStreak } from '../../assess/streaks.ts';
 import { fullTroubleOf, whoIsNot } from '../../assess/troubles.ts';
 import { becauseOf, leavingOf, type Leaving } from '../../gates/leaving.ts';
-import { act, actIfAny, wait, waitUntil, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
+import { act, wait, waitUntil, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { latchStep } from '../../steps/latch.ts';
-import { restartContainer } from '../../steps/pod.ts';
 
 export const learners: Rule = {
   name: 'learners',
@@ -60,14 +58,7 @@ function remove(o: Observed, m: Member, leaving: Leaving): Verdict {
 function waitForLearner(o: Observed, m: Member): Verdict | undefined {
   const lag = lagOf(o, m);
   // A learner that is cut off knows no new entries, so its lag looks like zero.
-  if (lag === undefined || !isHealthy(m)) {
-    const message = `The learner ${m.name} cannot become a voter yet: ${fullTroubleOf(o, m)}.`;
-    return (
-      startAgain(o, m) ??
-      writeEntry(o, m) ??
-      untilReplaced(o, m, wait('WaitingForLearner', message, { next: outlook(o) }))
-    );
-  }
+  if (lag === undefined || !isHealthy(m)) return writeEntry(o, m) ?? waitForAnswer(o, m);
   if (lag > caughtUp) {
     const message = `The learner ${m.name} copies the data: about ${roughly(lag)} log entries are left.`;
     return wait('LearnerCatchingUp', message, { next: 'Then the learner becomes a voter.' });
@@ -79,19 +70,14 @@ function waitForLearner(o: Observed, m: Member): Verdict | undefined {
 }
 
 /**
- * A learner announces its address, and serves clients when it hears its own announcement from the leader. If its raft snapshot
- * already has the announcement, the learner hears nothing, and repeats it after seven seconds. A second start takes two seconds.
+ * A learner announces its address, and serves clients when it finds that in the raft log. For about half of those that get a raft snapshot,
+ * the announcement is part of the snapshot. They announce again after 7 s: five seconds and two election timeouts.
  */
-function startAgain(o: Observed, m: Member): Verdict | undefined {
-  const leader = leaderOf(o);
-  const dbSize = (leader && answerOf(leader)?.dbSize) ?? Infinity;
-  if (dbSize > mostToRead || !isWaiting(o, m)) return undefined;
-  const message = `The operator starts etcd in ${m.name} again. Otherwise the new member would serve clients some seconds later.`;
-  return actIfAny('StartingLearner', message, restartContainer(m));
+function waitForAnswer(o: Observed, m: Member): Verdict {
+  const message = `The learner ${m.name} cannot become a voter yet: ${fullTroubleOf(o, m)}.`;
+  if (isAnnouncing(o, m)) return wait('WaitingForLearner', message, { next: 'This usually takes about 7 s.' });
+  return untilReplaced(o, m, wait('WaitingForLearner', message, { next: outlook(o) }));
 }
-
-/** Bytes. The check at boot reads the databases of all members, and meanwhile they answer no client: 3 ms for each MB. */
-const mostToRead = 32 * 1024 ** 2;
 
 /** From 3.6 on, etcd can refuse the second announcement until the log has another entry. In an idle cluster none follows. */
 function writeEntry(o: Observed, m: Member): Verdict | undefined {
