@@ -12,7 +12,7 @@ export const deniedPrefixes: readonly string[] = [
   'client-', // the client listener's TLS
   'tls-',
   'v2-',
-  'enable-v2',
+  'enable-v2', // etcd 3.6 does not start on data with keys of the v2 API, and no upgrade looks for them
   'auto-compaction-',
   'corrupt-check-',
   'compact-hash-check-',

@@ -40,7 +40,6 @@ import { snapshot, snapshotInS3 } from './snapshot.ts';
 import { tlsFromSecret, tlsFromTheStart, tlsLater, tlsOff, tlsRotation, tlsUpgrade } from './tls.ts';
 import { twenty } from './twenty.ts';
 import { upgradeWithUsers, users, usersByHand } from './users.ts';
-import { v2Keys } from './v2-keys.ts';
 import { versions } from './versions.ts';
 import { troubledVersions } from './versions-troubled.ts';
 import { volumesGrow, volumesMove } from './volumes-grow.ts';
@@ -102,7 +101,6 @@ export const scenarios: readonly Scenario[] = [
   snapshotInS3,
   changeOfOne,
   restartOfOne,
-  v2Keys,
   sideBySide,
   monitoring,
   paused,

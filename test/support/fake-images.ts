@@ -1,5 +1,4 @@
-// What kubelets make of image Pods: each container runs once, and says which etcd it is; one looks through the data of the member.
-import { v2CheckName } from '../../src/controllers/cluster/desired/image-pod.ts';
+// What kubelets make of image Pods: each container runs once, and says which etcd it is.
 import { containersOf } from '../../src/controllers/cluster/desired/written-images.ts';
 import { labels } from '../../src/crd/labels.ts';
 import { pods, type KubeObject, type Pod } from '../../src/kube/objects.ts';
@@ -60,8 +59,8 @@ export class FakeImages {
 
   #stateOf(at: { namespace: string; name: string }, container: string, image: string): object {
     const what = this.#images.get(image) ?? { says: /:v([^@]+)/.exec(image)?.[1] ?? '' };
-    if (container !== v2CheckName && !('says' in what)) return { waiting: what };
-    if ('says' in what) this.#kube.writeLog(at, container, `etcd Version: ${what.says}\nGit SHA: 0\n`);
+    if (!('says' in what)) return { waiting: what };
+    this.#kube.writeLog(at, container, `etcd Version: ${what.says}\nGit SHA: 0\n`);
     return { terminated: { exitCode: 0, reason: 'Completed' } };
   }
 }

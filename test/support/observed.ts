@@ -5,7 +5,7 @@ import { versionVariables } from '../../src/controllers/cluster/desired/argument
 import { hashesOf } from '../../src/controllers/cluster/desired/hashes.ts';
 import { desiredImage } from '../../src/controllers/cluster/desired/container.ts';
 import { imagePodHash } from '../../src/controllers/cluster/desired/image-pod.ts';
-import { v2CheckedBy, versionsToCome } from '../../src/controllers/cluster/assess/new-images.ts';
+import { versionsToCome } from '../../src/controllers/cluster/assess/new-images.ts';
 import { desiredServices } from '../../src/controllers/cluster/desired/services.ts';
 import { joinTicket, newTicket, voidedTicket } from '../../src/controllers/cluster/desired/ticket.ts';
 import { ticketFacts } from '../../src/controllers/cluster/observed/ticket.ts';
@@ -97,9 +97,8 @@ export function imagePodOf(o: Observed, m: Member): ImagePodFacts {
     version,
     says: version,
   }));
-  const v2 = v2CheckedBy(o, m) === undefined ? {} : { v2: { clean: true } };
   const podHash = imagePodHash(spec, settings, versions);
-  return { uid: `image-${m.name}`, createdAt: o.now, triedSince: o.now, deleting: false, podHash, images, ...v2 };
+  return { uid: `image-${m.name}`, createdAt: o.now, triedSince: o.now, deleting: false, podHash, images };
 }
 
 /** No member answers a linearizable read, so there is no list. */

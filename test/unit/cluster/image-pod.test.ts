@@ -69,45 +69,8 @@ test('an image Pod runs each image once on the node of the member, and no Servic
   expect(made.metadata?.ownerReferences).toMatchObject([{ kind: 'Pod', uid: 'pod-a', blockOwnerDeletion: false }]);
 });
 
-test('an image Pod can read the data of the member, but not change it', () => {
-  const checking = desiredImagePod({ ...input, v2CheckedBy: '3.5.35' });
-  const { initContainers = [], containers, volumes } = checking.spec ?? {};
-  expect(volumes).toEqual([{ name: 'data', persistentVolumeClaim: { claimName: 'shop-aaaaa' } }]);
-  expect(initContainers.at(-1)).toMatchObject({
-    name: 'check-v2',
-    image: 'gcr.io/etcd-development/etcd:v3.5.35',
-    command: ['/usr/local/bin/etcdutl', 'check', 'v2store', '--data-dir=/var/lib/etcd/data'],
-    volumeMounts: [{ name: 'data', mountPath: '/var/lib/etcd', readOnly: true }],
-  });
-  const others = [...initContainers.slice(0, -1), ...(containers ?? [])];
-  expect(others.map(({ volumeMounts }) => volumeMounts)).toEqual([undefined, undefined]);
+test('an image Pod has no access to the data of the member', () => {
   expect(made.spec?.volumes).toBeUndefined();
-});
-
-describe('keys of the v2 API', () => {
-  const looks = (state: State): Pod => ({
-    ...desiredImagePod({ ...input, v2CheckedBy: '3.5.35' }),
-    status: { initContainerStatuses: [container('check-v2', state)] },
-  });
-  test.each<[string, Pod, ImagePodFacts['v2']]>([
-    ['are not checked if the version cannot have them', made, undefined],
-    ['are unknown before the check has run', looks(waits('ContainerCreating')), { clean: false }],
-    ['do not exist if the check succeeds', looks(ended(0)), { clean: true }],
-    [
-      'are there',
-      looks(ended(1, { reason: 'Error', message: '{"msg":"x"}\nError: detected custom v2 content in WAL records\n' })),
-      { clean: false, trouble: 'etcdutl ended with code 1: Error: detected custom v2 content in WAL records' },
-    ],
-    [
-      'cannot be checked with this image',
-      looks(ended(128, { reason: 'StartError', message: 'no such file' })),
-      { clean: false, trouble: 'etcdutl ended with code 128 (StartError): no such file' },
-    ],
-  ])('%s', (_, shows, v2) => {
-    expect(facts(shows).v2).toEqual(v2);
-    expect(facts(shows).images.map(({ version }) => version)).toEqual(versions);
-    expect(containersToRead(shows, undefined)).toEqual([]);
-  });
 });
 
 describe('facts', () => {

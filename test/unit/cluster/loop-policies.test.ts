@@ -95,7 +95,6 @@ describe('without room for one more Pod', () => {
     { title: 'a downgrade', size: 3, from: '3.7.3', to: '3.6.16' },
     { title: 'an older patch', size: 3, from: '3.6.16', to: '3.6.15' },
     { title: 'the only voter', size: 1, from: '3.6.15', to: '3.6.16' },
-    { title: 'data that can have keys of the v2 API', size: 3, from: '3.5.35', to: '3.6.16' },
   ])('no member restarts: $title', async (walk) => {
     const ground = await under(walk, quota);
     const before = await identityOf(ground);
@@ -113,6 +112,26 @@ describe('without room for one more Pod', () => {
     await walked(ground, operator, walk);
     await checked(ground, walk, 'when the quota is raised');
   });
+});
+
+test('image Pods of the operator 0.1.0 whose check of the data does not end are replaced', async () => {
+  const walk: Walk = { title: '', size: 3, from: '3.5.35', to: '3.6.16' };
+  const check = { name: 'check-v2', image: 'etcd:v3.5.35' };
+  let created = 0;
+  const ground = await under(walk, (pod) => {
+    created += Number(isImagePod(pod));
+    if (!isImagePod(pod) || created > walk.size) return pod;
+    const { annotations: notes = {} } = pod.metadata ?? {};
+    const images = `${check.name}=${check.image},${notes['etcdoperator.dev/images'] ?? ''}`;
+    return {
+      metadata: { ...pod.metadata, annotations: { ...notes, 'etcdoperator.dev/images': images } },
+      spec: { containers: [], ...pod.spec, initContainers: [check] },
+    };
+  });
+  ground.kubelet.images.is(check.image, { reason: 'ErrImagePull', message: 'no such tag' });
+  await walked(ground, new Operator(ground), walk);
+  await checked(ground, walk, 'with new image Pods');
+  expect(created).toBe(2 * walk.size);
 });
 
 test('a webhook that replaces images when Pods are created: each member gets a new Pod, with the image of the mirror', async () => {

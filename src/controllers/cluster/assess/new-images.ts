@@ -1,5 +1,5 @@
 // The images that members are about to run, and whether a Pod on the member's node has checked them. Pure.
-import { isMinorAbove, olderFirst } from '../../../etcd/upgrade-path.ts';
+import { olderFirst } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { desiredImage } from '../desired/container.ts';
 import { hashesOf } from '../desired/hashes.ts';
@@ -21,28 +21,13 @@ export function versionsToCome(o: Observed, { listed: as, latch, pod }: Member):
   return versions.filter((version) => minorOf(version) !== undefined && imageOf(version) !== pod.imageHash);
 }
 
-/**
- * etcd 3.6 does not start on data with keys of the v2 API. So etcdutl of this 3.5 version looks for such keys first.
- * Undefined: no check is due. Data in memory needs no check: only members of this operator wrote it, and they never
- * serve that API.
- */
-export function v2CheckedBy(o: Observed, m: Member): string | undefined {
-  const { latch, claim } = m;
-  const [from = '', ...versions] = [latch.version, ...versionsToCome(o, m)];
-  if (claim === undefined || !isBefore36(from) || versions.every(isBefore36)) return undefined;
-  return [from, ...versions].filter((version) => minorOf(version) === '3.5').at(-1);
-}
-
-const isBefore36 = (version: string): boolean => isMinorAbove('3.6.0', version);
-
 /** The image Pod checks what the member is about to run. */
 export function isOfToday(o: Observed, m: Member): boolean {
   const { imagePod } = m;
   const versions = versionsToCome(o, m);
   if (imagePod === undefined || versions.length === 0) return false;
   const isSameSpec = imagePod.podHash === imagePodHash(o.cluster.spec, o.settings, versions);
-  const isWhole = v2CheckedBy(o, m) === undefined || imagePod.v2 !== undefined;
-  return isSameSpec && isWhole && versions.every((version) => imageOf(o, m, version) !== undefined);
+  return isSameSpec && versions.every((version) => imageOf(o, m, version) !== undefined);
 }
 
 const imageOf = (
@@ -53,18 +38,15 @@ const imageOf = (
 
 /** All images are there, and each contains the version of its tag. */
 export const isChecked = (o: Observed, m: Member): boolean =>
-  (v2CheckedBy(o, m) === undefined || (isOfToday(o, m) && m.imagePod?.v2?.clean === true)) &&
   versionsToCome(o, m).every((version) => isOfToday(o, m) && imageOf(o, m, version)?.says === version);
 
 /**
  * Why no Pod can check the images on the node of the member: Kubernetes refuses the Pod, or the node has had no room for
  * 30 s. The first member that restarts is then the trial. Undefined also where a failed trial costs too much: for the
- * only voter, for a downgrade, and for data that etcd 3.6 possibly cannot read.
+ * only voter, and for a downgrade.
  */
 export const whyUncheckable = (o: Observed, m: Member): string | undefined =>
-  voterCount(o) === 1 || isOnWayDown(o, m) || v2CheckedBy(o, m) !== undefined
-    ? undefined
-    : (whyRefused(o, m) ?? whyNoRoom(o, m));
+  voterCount(o) === 1 || isOnWayDown(o, m) ? undefined : (whyRefused(o, m) ?? whyNoRoom(o, m));
 
 function whyRefused({ earlier, cluster }: Observed, { imagePod }: Member): string | undefined {
   const refused = earlier?.imagePodsRefused;

@@ -1,6 +1,5 @@
 // The image Pod runs the next images of a member once, on the node of the member. Each prints only its version. So the operator finds images
-// that the node cannot pull, or that have another version than their tag, while the member still runs. The Pod can also check the data for
-// keys of the v2 API, because etcd 3.6 does not start with them.
+// that the node cannot pull, or that have another version than their tag, while the member still runs.
 //
 // Policies that accept the Pod of a member must accept the image Pod too. So both have the same labels, container name, probes and security.
 import type { V1Container } from '@kubernetes/client-node';
@@ -9,11 +8,10 @@ import { annotations, labels } from '../../../crd/labels.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { dataPath, volumePath } from './arguments.ts';
-import { containerName, desiredContainer, etcdCommand, volumeName } from './container.ts';
+import { containerName, desiredContainer, etcdCommand } from './container.ts';
 import { hashesOf } from './hashes.ts';
 import { imagePodName, type ClusterName } from './names.ts';
-import { claimVolume, commonPodFields } from './pod-spec.ts';
+import { commonPodFields } from './pod-spec.ts';
 import { userFieldsOfPod } from './pod.ts';
 import { imagesNote } from './written-images.ts';
 
@@ -27,22 +25,17 @@ export interface ImagePodInput {
   readonly node: string;
   /** In the order in which the member runs them. At least one. */
   readonly versions: readonly string[];
-  /** X.Y.Z whose etcdutl checks the data for keys of the v2 API. Absent: no check. */
-  readonly v2CheckedBy?: string | undefined;
   /** Since when the operator tries to run such a Pod; milliseconds since the epoch. */
   readonly since: number;
 }
 
 export function desiredImagePod(input: ImagePodInput): Pod {
-  const { cluster, spec, settings, member, uid, node, versions, v2CheckedBy } = input;
+  const { cluster, spec, settings, member, uid, node, versions } = input;
   const given = userFieldsOfPod(cluster, spec);
   const owner = { apiVersion: 'v1', kind: 'Pod', name: member, uid, controller: true, blockOwnerDeletion: false };
   const last = versions.at(-1) ?? '';
   // One after another, so the Pod never asks for more than one member does.
-  const initContainers = [
-    ...versions.slice(0, -1).map((version) => versionContainer(input, version)),
-    ...(v2CheckedBy === undefined ? [] : [v2CheckContainer(input, v2CheckedBy)]),
-  ];
+  const initContainers = versions.slice(0, -1).map((version) => versionContainer(input, version));
   const containers = [mainContainer(input, last)];
   return {
     apiVersion: 'v1',
@@ -74,7 +67,6 @@ export function desiredImagePod(input: ImagePodInput): Pod {
       restartPolicy: 'Never',
       ...(initContainers.length === 0 ? {} : { initContainers }),
       containers,
-      ...(v2CheckedBy === undefined ? {} : { volumes: [claimVolume(member)] }),
     },
   };
 }
@@ -117,30 +109,15 @@ function mainContainer(input: ImagePodInput, version: string): Raw<V1Container> 
   return withoutUndefined({ ...versionContainer(input, version), ...probes, name: containerName });
 }
 
-const versionContainer = (input: ImagePodInput, version: string): Raw<V1Container> => ({
-  ...commonFields(input, version),
-  name: containerOfVersion(version),
-  command: [etcdCommand, '--version'],
-});
-
-/** The path in the official images from 3.5 on. */
-const etcdutlCommand = '/usr/local/bin/etcdutl';
-
-/** The volume is read-only: otherwise etcdutl renames a raft snapshot that the member is still writing. */
-const v2CheckContainer = (input: ImagePodInput, version: string): Raw<V1Container> => ({
-  ...commonFields(input, version),
-  name: v2CheckName,
-  command: [etcdutlCommand, 'check', 'v2store', `--data-dir=${dataPath}`],
-  volumeMounts: [{ name: volumeName, mountPath: volumePath, readOnly: true }],
-});
-
-function commonFields(input: ImagePodInput, version: string): Omit<Raw<V1Container>, 'name'> {
+function versionContainer(input: ImagePodInput, version: string): Raw<V1Container> {
   const made = desiredContainer({ ...input, version });
   const { image, imagePullPolicy, resources, securityContext, terminationMessagePolicy } = made;
-  return withoutUndefined({ image, imagePullPolicy, resources, securityContext, terminationMessagePolicy });
+  return {
+    ...withoutUndefined({ image, imagePullPolicy, resources, securityContext, terminationMessagePolicy }),
+    name: containerOfVersion(version),
+    command: [etcdCommand, '--version'],
+  };
 }
-
-export const v2CheckName = 'check-v2';
 
 const containerOfVersion = (version: string): string => `v${version.replaceAll('.', '-')}`;
 

@@ -4,11 +4,9 @@
 import { listedShortly } from '../../../values/sentence.ts';
 import { healthyVoters, isVoter, namesOf, voterCount } from '../assess/members.ts';
 import { isChecked, isOfToday, noRoomMs, whyUncheckable } from '../assess/new-images.ts';
-import { imagePodName } from '../desired/names.ts';
 import type { ImageFacts } from '../observed/image-pod.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { kubectl } from './kubectl.ts';
 import { stalled, wait, type Verdict } from './rule.ts';
 
 /** What to wait for, or to fix. Undefined: all images are checked, or the next member that restarts is the trial. */
@@ -21,7 +19,6 @@ export function imageGate(o: Observed, members: readonly Member[] = o.members): 
   return (
     failedPod(o, current) ??
     imageTrouble(current.flatMap(troublesOf)) ??
-    v2Trouble(o, current) ??
     wait('PullingImages', `The operator pulls and checks the new images on the nodes of ${namesOf(unseen)}.`, {
       next: 'No member restarts before that.',
     })
@@ -53,21 +50,6 @@ function imageTrouble(troubles: readonly Trouble[]): Verdict | undefined {
   return stalled('RolloutStalled', `No member restarts: ${nodes} cannot run etcd ${version} (${words}).`, {
     action: 'Fix the image, or change `spec.version` or `spec.image`. The rollout then continues.',
   });
-}
-
-/** The operator does not set the version back: only the owner of the keys knows what they are for. */
-function v2Trouble(o: Observed, members: readonly Member[]): Verdict | undefined {
-  const found = members.filter((m) => m.imagePod?.v2?.trouble !== undefined);
-  const [first] = found;
-  if (first === undefined) return undefined;
-  const pods = found.map(({ name }) => imagePodName(name)).join(' ');
-  return stalled(
-    'RolloutStalled',
-    `No member restarts: etcd 3.6 does not start on data with keys of the v2 API. Check of ${namesOf(found)}: ${first.imagePod?.v2?.trouble ?? ''}.`,
-    {
-      action: `Set \`spec.version\` back. If you deleted the keys, check the data again: ${kubectl(o, `delete pod ${pods}`)}.`,
-    },
-  );
 }
 
 /** The rule `images` creates the Pod again. */

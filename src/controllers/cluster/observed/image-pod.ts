@@ -3,24 +3,27 @@ import { annotations } from '../../../crd/labels.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { milliseconds } from '../../../values/time.ts';
-import { v2CheckName, versionOfContainer } from '../desired/image-pod.ts';
+import { versionOfContainer } from '../desired/image-pod.ts';
 import { containersOf, hasReplacedImage, writtenImage } from '../desired/written-images.ts';
 import { containerStatuses, stateOf, steadyWords, troubleOfOnce } from './container.ts';
 
 /** `beside`: the Pod of the member, which owns the image Pod. Kubernetes deletes the image Pod of an earlier Pod. */
 export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: Logs): ImagePodFacts {
-  const { uid = '', deletionTimestamp, ownerReferences = [], annotations: notes } = pod.metadata ?? {};
+  const { uid = '', deletionTimestamp, ownerReferences = [] } = pod.metadata ?? {};
   return withoutUndefined<ImagePodFacts>({
     uid,
     ...timesOf(pod),
     deleting: deletionTimestamp !== undefined || !ownerReferences.some((owner) => owner.uid === beside?.metadata?.uid),
-    podHash: notes?.[annotations.podHash] ?? '',
+    podHash: hashOf(pod),
     ...failureOf(pod),
     imageReplaced: hasReplacedImage(pod) ? true : undefined,
-    v2: v2Facts(pod),
     images: containersOf(pod).flatMap(({ name }) => imageFacts(pod, name, logs[uid]?.[name])),
   });
 }
+
+/** The operator 0.1.0 also ran the container `check-v2`, which can hold up the others for ever. Without a hash, such a Pod is replaced. */
+const hashOf = (pod: Pod): string =>
+  writtenImage(pod, 'check-v2') === undefined ? (pod.metadata?.annotations?.[annotations.podHash] ?? '') : '';
 
 function timesOf({ metadata }: Pod): Pick<ImagePodFacts, 'createdAt' | 'triedSince'> {
   const createdAt = milliseconds(metadata?.creationTimestamp ?? '') || 0;
@@ -29,21 +32,12 @@ function timesOf({ metadata }: Pod): Pick<ImagePodFacts, 'createdAt' | 'triedSin
 
 function imageFacts(pod: Pod, name: string, log: LogsOfPod[string] | undefined): readonly ImageFacts[] {
   const image = writtenImage(pod, name);
-  if (image === undefined || !isOfVersion(pod, name)) return [];
+  if (image === undefined) return [];
   return [{ image, version: versionOfContainer(pod, name), ...versionFacts(pod, name, log) }];
 }
 
 /** Webhooks can add containers of others. */
-const isOfVersion = (pod: Pod, name: string): boolean => name !== v2CheckName && writtenImage(pod, name) !== undefined;
-
-function v2Facts(pod: Pod): V2Facts | undefined {
-  if (!containersOf(pod).some(({ name }) => name === v2CheckName)) return undefined;
-  const { terminated: ended } = stateOf(pod, v2CheckName);
-  return withoutUndefined<V2Facts>({
-    clean: ended?.exitCode === 0,
-    trouble: troubleOfOnce(pod, v2CheckName, 'etcdutl'),
-  });
-}
+const isOfVersion = (pod: Pod, name: string): boolean => writtenImage(pod, name) !== undefined;
 
 /** While the container runs, a missing version is no trouble: the operator reads the log again. */
 function versionFacts(
@@ -104,15 +98,6 @@ export interface ImagePodFacts {
   /** A webhook replaced an image when the Pod was created. */
   readonly imageReplaced?: true;
   readonly images: readonly ImageFacts[];
-  /** Absent where this Pod does not check the data for the v2 API. */
-  readonly v2?: V2Facts;
-}
-
-/** Whether the data of the member has keys of the v2 API: etcd 3.6 does not start with them. */
-export interface V2Facts {
-  readonly clean: boolean;
-  /** Why the data is not clean, or why the check failed. */
-  readonly trouble?: string;
 }
 
 export interface ImageFacts {

@@ -1,6 +1,5 @@
 // The operator pulls and checks new images on the nodes of the members, before any member restarts.
-import { describe, expect, test } from '@jest/globals';
-import { v2CheckedBy } from '../../../../src/controllers/cluster/assess/new-images.ts';
+import { describe } from '@jest/globals';
 import type { ImageFacts, ImagePodFacts } from '../../../../src/controllers/cluster/observed/image-pod.ts';
 import { images } from '../../../../src/controllers/cluster/rules/change/images.ts';
 import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
@@ -24,16 +23,6 @@ const shows =
         ? { ...m, imagePod: { ...m.imagePod, ...changes } }
         : m,
     ),
-  });
-const withoutV2Check =
-  (short: string): Modifier =>
-  (o) => ({
-    ...o,
-    members: o.members.map((m) => {
-      if (m.imagePod === undefined || m.name !== `shop-${short.repeat(5)}`) return m;
-      const { v2: _, ...rest } = m.imagePod;
-      return { ...m, imagePod: rest };
-    }),
   });
 const image = (changes: Partial<ImageFacts>): Partial<ImagePodFacts> => ({
   images: [{ image: first, version: '3.6.16', ...changes }],
@@ -101,10 +90,6 @@ describe('images', () => {
       given: observed(all('3.5.35'), wants('3.6.16'), shows({ images: [] }, 'b')),
       says: deletes('shop-bbbbb'),
     },
-    'before 3.6, image Pods without a check for keys of the v2 API are deleted': {
-      given: observed(all('3.5.35'), wants('3.6.16'), withoutV2Check('b')),
-      says: deletes('shop-bbbbb'),
-    },
     'an image Pod that is being deleted needs no step': {
       given: observed(all('3.5.35'), wants('3.6.16'), shows({ podHash: 'earlier', deleting: true }, 'a')),
     },
@@ -120,27 +105,6 @@ describe('images', () => {
       },
     },
   });
-});
-
-test.each<[string, string, string | undefined]>([
-  ['3.4.31', '3.5.35', undefined],
-  ['3.4.31', '3.7.3', minors['3.5'].newest],
-  ['3.5.20', '3.6.16', minors['3.5'].newest],
-  ['3.5.34', '3.6.16', '3.5.34'],
-  ['3.6.16', '3.7.3', undefined],
-  ['3.7.3', '3.6.16', undefined],
-])('from %s to %s, etcdutl %s looks for keys of the v2 API', (from, target, by) => {
-  const o = to(target)(observed(all(from)));
-  expect(o.members.map((m) => v2CheckedBy(o, m))).toEqual([by, by, by]);
-  const claimless = o.members.map(({ name, peerURL, listed, latch, pod: its, answer }) => ({
-    name,
-    peerURL,
-    latch,
-    answer,
-    ...(listed && { listed }),
-    ...(its && { pod: its }),
-  }));
-  expect(claimless.map((m) => v2CheckedBy({ ...o, members: claimless }, m))).toEqual(o.members.map(() => undefined));
 });
 
 describe('no member restarts', () => {
@@ -204,26 +168,6 @@ describe('no member restarts', () => {
         ),
       ),
       says: stops('3.7.3', 'node-a', 'no such image'),
-    },
-    'before the data is checked for keys of the v2 API': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows({ v2: { clean: false } }, 'b')),
-      says: pulls('shop-bbbbb'),
-    },
-    'for data with keys of the v2 API': {
-      given: observed(
-        all('3.4.31'),
-        wants('3.7.3'),
-        shows({ v2: { clean: false, trouble: 'etcdutl found some' } }, 'a', 'c'),
-      ),
-      says: {
-        kind: 'stalled',
-        reason: 'RolloutStalled',
-        message:
-          'No member restarts: etcd 3.6 does not start on data with keys of the v2 API. Check of shop-aaaaa and shop-ccccc: etcdutl found some.',
-        action:
-          'Set `spec.version` back. If you deleted the keys, check the data again: `kubectl -n prod delete pod shop-aaaaa-image shop-ccccc-image`.',
-        holds: [],
-      },
     },
     'and no downgrade starts before the images are checked': {
       given: observed(all('3.7.3'), to('3.6.16')),

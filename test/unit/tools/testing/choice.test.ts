@@ -77,7 +77,6 @@ describe('npm test', () => {
       'corrupt-two-of-three',
       'restore-elsewhere',
       'snapshot-in-s3',
-      'upgrade-v2-keys',
       'monitoring',
       'operator-frozen',
       'operator-upgrade',

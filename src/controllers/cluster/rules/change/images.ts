@@ -2,14 +2,7 @@
 // waits for their results.
 import { listedShortly } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
-import {
-  isChecked,
-  isOfToday,
-  noRoomMs,
-  v2CheckedBy,
-  versionsToCome,
-  whyUncheckable,
-} from '../../assess/new-images.ts';
+import { isChecked, isOfToday, noRoomMs, versionsToCome, whyUncheckable } from '../../assess/new-images.ts';
 import { isOnDeadNode } from '../../assess/nodes.ts';
 import { desiredImagePod } from '../../desired/image-pod.ts';
 import { imagePodName } from '../../desired/names.ts';
@@ -55,7 +48,7 @@ function createFor(o: Observed, m: Member): Step[] {
   const member = m.name;
   const input = { cluster: clusterName(o), spec: cluster.spec, settings, member, uid, node, versions };
   const since = m.imagePod?.triedSince ?? o.now;
-  const pod = desiredImagePod({ ...input, v2CheckedBy: v2CheckedBy(o, m), since });
+  const pod = desiredImagePod({ ...input, since });
   return [...deletePodOf(m), { kind: 'CreateImagePod', member, pod }];
 }
 
