@@ -1,4 +1,5 @@
-// The operator: reads its flags, serves health and metrics, and works while it holds the Lease. After SIGTERM it finishes the running passes.
+// The operator: reads its flags, serves health and metrics, waits for CRDs that fit, and works while it holds the Lease.
+// After SIGTERM it finishes the running passes.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentSource } from './controllers/agent-program.ts';
@@ -58,17 +59,21 @@ async function main(): Promise<void> {
     say: crdsTo(log),
     onLook: metrics.outdatedCRDs,
   });
-  const stopping = new AbortController();
-  const checking = crds.check(stopping.signal);
-  const running = work({ config, log, metrics, kube });
-  await serve(config.healthAddress, healthPages(running, crds));
-  await serve(config.debugAddress, debugPages(running.observed, `${config.leaseNamespace}/${config.leaseName}`));
+  let running: Running | undefined;
+  const current = (): Running | undefined => running;
+  const observed = (key: string): Observed | undefined => running?.observed(key);
+  await serve(config.healthAddress, healthPages(current, crds));
+  await serve(config.debugAddress, debugPages(observed, `${config.leaseNamespace}/${config.leaseName}`));
   await serve(config.metricsAddress, metricsPages(metrics));
   log.info({ identity: config.identity, namespaces: config.watchNamespaces, settings: config.settings }, 'started');
-  const signal = await ended();
-  log.info({ signal }, 'stopping');
-  stopping.abort();
-  await Promise.all([running.stop(), checking]);
+  const stopping = new AbortController();
+  const stopped = ended().then((signal) => {
+    log.info({ signal }, 'stopping');
+    return stopping.abort();
+  });
+  if (await crds.allowWork(stopping.signal)) running = work({ config, log, metrics, kube });
+  await stopped;
+  await running?.stop();
   log.info('stopped');
   process.exit(0);
 }
@@ -226,10 +231,10 @@ function leaseTrouble(log: Logger) {
   };
 }
 
-/** For the kubelet. A standby replica is ready, too. A replica without the necessary permissions is not. */
-const healthPages = (running: Running, crds: InstalledCRDs): Pages => ({
-  '/healthz': () => checkPage(running.stuck),
-  '/readyz': () => checkPage(() => running.trouble() ?? crds.trouble()),
+/** For the kubelet. A standby replica is ready, too. A replica that waits for CRDs, or lacks a necessary permission, is not. */
+const healthPages = (running: () => Running | undefined, crds: InstalledCRDs): Pages => ({
+  '/healthz': () => checkPage(() => running()?.stuck()),
+  '/readyz': () => checkPage(() => crds.trouble() ?? running()?.trouble()),
 });
 
 const metricsPages = ({ registry }: Metrics): Pages => ({

@@ -1,4 +1,4 @@
-// The schema of `spec.auth`. src/crd/auth-problems.ts repeats its rules.
+// The schema of `spec.auth`.
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';

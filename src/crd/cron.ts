@@ -1,4 +1,4 @@
-// The schema of fields with a cron schedule and its time zone. windows.ts checks them again.
+// The schema of fields with a cron schedule and its time zone. windows.ts checks what needs a calendar.
 import type { TUnsafe } from '@sinclair/typebox';
 import { patterns } from './patterns.ts';
 import { text } from './schema.ts';

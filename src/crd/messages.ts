@@ -1,5 +1,5 @@
 // The answers to a spec that is refused: the cause, and what to do. The API server gives them at admission.
-// validate.ts gives them again for what admission did not see.
+// validate.ts gives some of them for what admission cannot see.
 import { minorOf, minors } from '../etcd/versions.ts';
 
 const labelsReserved = (field: string) =>

@@ -1,5 +1,4 @@
 // The schema of labels and annotations that users add to our objects. Names that control the operator or Kubernetes are refused.
-// Build time only: metadata-problems.ts repeats the checks for specs that admission did not see.
 import type { TUnsafe } from '@sinclair/typebox';
 import { patterns, reservedLabels, reservedPrefix } from './patterns.ts';
 import { strings, unlessStored } from './schema.ts';

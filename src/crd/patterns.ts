@@ -83,5 +83,19 @@ export const instanceLabels = ['app.kubernetes.io/instance', 'argocd.argoproj.io
 /** On a PVC, annotations with these prefixes decide which volume Kubernetes binds. */
 export const reservedOnClaims = ['pv.kubernetes.io/', 'volume.kubernetes.io/', 'volume.beta.kubernetes.io/'] as const;
 
+export const isReservedAnnotation = (name: string): boolean => name.startsWith(reservedPrefix);
+
+/** A label by which the operator finds its objects. */
+export const isReservedLabel = (name: string): boolean =>
+  isReservedAnnotation(name) || reservedLabels.some((reserved) => reserved === name);
+
+/** On a PVC also the labels by which another tool would delete the PVC. */
+export const isReservedLabelOnClaims = (name: string): boolean =>
+  isReservedLabel(name) || instanceLabels.some((reserved) => reserved === name);
+
+/** An annotation that controls the operator, or the binding of a volume. */
+export const isReservedOnClaims = (name: string): boolean =>
+  isReservedAnnotation(name) || reservedOnClaims.some((prefix) => name.startsWith(prefix));
+
 /** HTTP/2 needs one of two ciphers, and this one fits the certificates that the operator issues. */
 export const neededCipher = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256';

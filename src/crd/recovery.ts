@@ -3,18 +3,10 @@ import { quorum } from '../etcd/quorum.ts';
 import { durationMs } from '../values/duration.ts';
 import { listedShortly } from '../values/sentence.ts';
 import type { EtcdClusterSpec } from './etcdcluster.ts';
-import { patterns } from './patterns.ts';
 
-/**
- * How long a member must be down before the operator replaces it, in milliseconds. Undefined means never.
- * An invalid text also means never: the operator replaces no member because of a typing error.
- */
-export function replaceAfterMs({ recovery: { replaceAfter } }: EtcdClusterSpec): number | undefined {
-  if (!isReplaceAfter(replaceAfter) || replaceAfter === 'Never') return undefined;
-  return durationMs(replaceAfter);
-}
-
-export const isReplaceAfter = (text: string): boolean => new RegExp(patterns.replaceAfter).test(text);
+/** How long a member must be down before the operator replaces it, in milliseconds. Undefined means never. */
+export const replaceAfterMs = ({ recovery: { replaceAfter } }: EtcdClusterSpec): number | undefined =>
+  replaceAfter === 'Never' ? undefined : durationMs(replaceAfter);
 
 /** The names of all voters, by what is left of their data. */
 export interface DataLeft {

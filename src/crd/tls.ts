@@ -1,4 +1,4 @@
-// The schema of `spec.tls`. src/crd/tls-problems.ts repeats its rules.
+// The schema of `spec.tls`.
 import { Type } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { neededCipher, patterns } from './patterns.ts';

@@ -1,10 +1,7 @@
-// Reads `spec.maintenance`: mistakes in it, and when a window is open. Pure.
+// Reads `spec.maintenance`: when a window is open. Pure.
 import { nextAfter } from '../values/cron.ts';
 import { durationMs } from '../values/duration.ts';
-import { wholeQuantity } from '../values/quantity.ts';
 import type { EtcdClusterSpec } from './etcdcluster.ts';
-import { messages } from './messages.ts';
-import { patterns } from './patterns.ts';
 
 type Window = NonNullable<NonNullable<EtcdClusterSpec['maintenance']>['windows']>[number];
 
@@ -23,28 +20,10 @@ export function closedAt(windows: readonly Window[], now: number): Closed | unde
 
 /** The first opening whose window has not ended yet. If the window is open, this time has passed. */
 const endsOrBegins = ({ schedule, timeZone = 'UTC', duration }: Window, now: number): number | undefined =>
-  nextAfter(schedule, timeZone, now - lengthMs(duration));
+  nextAfter(schedule, timeZone, now - durationMs(duration));
 
-/** A window with an invalid duration never opens. */
-const lengthMs = (duration: string): number => (matches(duration, patterns.windowDuration) ? durationMs(duration) : 0);
+/** False for what the pattern of the CRD cannot refuse: days that never come, such as February 30, and ranges that run backwards. */
+export const isSchedule = (schedule: string): boolean => nextAfter(schedule, 'UTC', 0) !== undefined;
 
-export function windowProblems({ maintenance }: EtcdClusterSpec): string[] {
-  const windows = maintenance?.windows ?? [];
-  const found: string[] = [];
-  if (!windows.every(({ schedule }) => isSchedule(schedule))) found.push(messages.windowSchedule);
-  if (!windows.every(({ timeZone }) => isTimeZone(timeZone))) found.push(messages.windowTimeZone);
-  if (!windows.every(({ duration }) => matches(duration, patterns.windowDuration))) found.push(messages.windowDuration);
-  if (!isReclaim(maintenance?.defragment?.minReclaim)) found.push(messages.minReclaim);
-  return found;
-}
-
-const isReclaim = (size = '1Mi'): boolean => (wholeQuantity(size) ?? 0) >= 1024 * 1024;
-
-/** Also false for days that never come, such as February 30. */
-export const isSchedule = (schedule: string): boolean =>
-  matches(schedule, patterns.schedule) && nextAfter(schedule, 'UTC', 0) !== undefined;
-
-export const isTimeZone = (timeZone = 'UTC'): boolean =>
-  matches(timeZone, patterns.timeZone) && nextAfter('0 0 * * *', timeZone, 0) !== undefined;
-
-const matches = (value: string, pattern: string): boolean => new RegExp(pattern).test(value);
+/** The API server can know time zones that the operator does not. */
+export const isTimeZone = (timeZone = 'UTC'): boolean => nextAfter('0 0 * * *', timeZone, 0) !== undefined;

@@ -1,5 +1,5 @@
-// Compares the installed CRDs with those of this operator, until they match. Meanwhile the operator works, also with older CRDs. But this replica
-// is not Ready, so Kubernetes stops the upgrade here and keeps the old replica.
+// Compares the installed CRDs with those of this operator, until they fit. Meanwhile this replica takes no Lease and is not Ready. So
+// Kubernetes stops the upgrade here, and the old replica goes on.
 import { lackOf, ourPlurals, type OurPlural } from '../crd/installed.ts';
 import { group } from '../crd/kinds.ts';
 import { KubeError } from '../errors.ts';
@@ -21,38 +21,42 @@ export interface Options {
 
 export class InstalledCRDs {
   readonly #options: Options;
-  #trouble: string | undefined;
+  #trouble: string | undefined = 'the operator has not read its CRDs yet';
 
   constructor(options: Options) {
     this.#options = options;
   }
 
-  /** What is wrong, and what to do. Undefined if the CRDs match, or if the operator is not allowed to read them. */
+  /** Why the operator waits, and what to do. Undefined if the CRDs fit, or if the operator is not allowed to read them. */
   trouble(): string | undefined {
     return this.#trouble;
   }
 
-  /** Ends when the CRDs match, when the operator is not allowed to read them, or when the signal fires. */
-  async check(signal: AbortSignal): Promise<void> {
+  /** True as soon as the CRDs fit, or the operator is not allowed to read them. False if the signal fires before. */
+  async allowWork(signal: AbortSignal): Promise<boolean> {
     const { clock, say } = this.#options;
     const isNews = onceUntilItChanges(clock);
     while (!signal.aborted) {
-      try {
-        this.#note(await this.#lacking());
-        if (this.#trouble === undefined) return;
-        if (isNews('crds', this.#trouble)) say('warn', this.#trouble);
-      } catch (error) {
-        if (!(error instanceof KubeError)) throw error;
-        if (error.code === 'Forbidden')
-          return say('info', `the operator is not allowed to read them: ${error.message}`);
-      }
+      this.#trouble = await this.#look();
+      if (this.#trouble === undefined) break;
+      if (isNews('crds', this.#trouble)) say('warn', this.#trouble);
       await pause(clock, againMs, signal);
     }
+    return !signal.aborted;
   }
 
-  #note(lacking: readonly string[]): void {
-    this.#options.onLook(lacking.length);
-    this.#trouble = lacking.length === 0 ? undefined : `${lacking.join('; ')}. ${advice(this.#options.folder)}`;
+  async #look(): Promise<string | undefined> {
+    const { say, onLook, folder } = this.#options;
+    try {
+      const lacking = await this.#lacking();
+      onLook(lacking.length);
+      return lacking.length === 0 ? undefined : `${lacking.join('; ')}. ${advice(folder)}`;
+    } catch (error) {
+      if (!(error instanceof KubeError)) throw error;
+      if (error.code !== 'Forbidden') return `the operator waits until it can read its CRDs: ${error.message}`;
+      say('info', `the operator is not allowed to read them: ${error.message}`);
+      return undefined;
+    }
   }
 
   async #lacking(): Promise<readonly string[]> {
@@ -70,4 +74,4 @@ export class InstalledCRDs {
 const againMs = 2_000;
 
 const advice = (folder = 'manifests/crd'): string =>
-  `Apply the CRDs of this version: \`kubectl apply --server-side -k ${folder}\`, or \`helm upgrade\` with crds.enabled.`;
+  `This replica does no work until you apply the CRDs of this version: \`kubectl apply --server-side -k ${folder}\`, or \`helm upgrade\` with crds.enabled.`;

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import { messages } from '../../src/crd/messages.ts';
 import { problems } from '../../src/crd/validate.ts';
 import { etcdClusterCrd } from '../../tools/generate/crds.ts';
-import { accepted, defaulted, numbers, refused } from '../support/cluster-specs.ts';
+import { accepted, defaulted, numbers, onlyRefusedByOperator, refused } from '../support/cluster-specs.ts';
 import { clusters, definition, paths, startCrdGround, strict, told, type CrdGround } from '../support/crd-ground.ts';
 import { documents } from '../support/install-objects.ts';
 import { releasedText } from '../support/released.ts';
@@ -89,6 +89,10 @@ describe('bad input', () => {
     expect(answer.status).toBe(422);
     if (says.length > 0) expect(told(answer)).toEqual(says.toSorted());
     expect((await ground.api.get(`${clusters}/etcd`)).status).toBe(404);
+  });
+
+  test.each(onlyRefusedByOperator)('$title is left to the operator', async ({ spec }) => {
+    expect((await ground.create(spec, 'etcd', `${strict}&dryRun=All`)).message).toBe('');
   });
 
   test.each(['1etcd', 'my.etcd', 'a'.repeat(51)])('the name %s is refused', async (name) => {

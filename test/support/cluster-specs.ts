@@ -1,4 +1,4 @@
-// Specs of EtcdClusters that are taken and that are refused, with the sentences: the API server and validate.ts have to agree on both.
+// Specs of EtcdClusters that are taken and that are refused, with the sentences.
 import { withDefaults } from '../../src/crd/defaults.ts';
 import type { EtcdClusterSpec } from '../../src/crd/etcdcluster.ts';
 import { messages, tooOld } from '../../src/crd/messages.ts';
@@ -17,10 +17,8 @@ export interface Refused {
   readonly says: readonly string[];
 }
 
-/** With the defaults that the API server fills in: those of whole objects, and those inside them. */
-export function defaulted(spec: Written): EtcdClusterSpec {
-  return JSON.parse(JSON.stringify(withDefaults(spec)));
-}
+/** With the defaults of the schema, as the API server fills them in. */
+export const defaulted = (spec: Written): EtcdClusterSpec => withDefaults(spec);
 
 export const accepted: readonly { readonly title: string; readonly spec: Written }[] = [
   { title: 'nothing but defaults', spec: {} },
@@ -295,7 +293,7 @@ export const refused: readonly Refused[] = [
     spec: { storage: { medium: 'Memory', [field]: {} } },
     says: [messages.memoryClaims],
   })),
-  ...['', '9s', '0m', '5', '5d', '1.5h', '1h30m', 'never', 'soon'].map((replaceAfter) => ({
+  ...['', '9s', '0m', '05m', '-5m', '100ms', '5', '5d', '1.5h', '1h30m', 'never', 'soon'].map((replaceAfter) => ({
     title: `replaced after "${replaceAfter}"`,
     spec: { recovery: { replaceAfter } },
     says: [messages.replaceAfter],
@@ -307,4 +305,16 @@ export const refused: readonly Refused[] = [
   ...refusedTuning,
   ...refusedTLS,
   ...refusedUsers,
+];
+
+/** No rule of the CRD finds these mistakes. */
+export const onlyRefusedByOperator: readonly Refused[] = [
+  { title: 'February 30', spec: window({ schedule: '0 2 30 2 *' }), says: [messages.windowSchedule] },
+  { title: 'hours that run backwards', spec: window({ schedule: '0 9-5 * * *' }), says: [messages.windowSchedule] },
+  { title: 'the time zone of the server', spec: window({ timeZone: 'Local' }), says: [messages.windowTimeZone] },
+  { title: 'a wrong IPv6 address', spec: { tls: { client: { extraNames: ['1:2:3'] } } }, says: [messages.serverName] },
+  { title: 'storage of 1e010', spec: { storage: { size: '1e010' } }, says: [messages.storageSize] },
+  { title: 'a quota of 1e009', spec: { etcd: { backendQuota: '1e009' } }, says: [messages.backendQuota] },
+  { title: 'requests of 1e006', spec: { etcd: { maxRequestSize: '1e006' } }, says: [messages.maxRequestSize] },
+  { title: '1e009 back', spec: { maintenance: { defragment: { minReclaim: '1e009' } } }, says: [messages.minReclaim] },
 ];

@@ -2,6 +2,7 @@
 // This file writes nothing: `npm run check` compares, and `npm run check -- --write` writes.
 import type { TSchema } from '@sinclair/typebox';
 import { stringify } from 'yaml';
+import type { Defaults } from '../../src/crd/defaults.ts';
 import { etcdCluster } from '../../src/crd/etcdcluster.ts';
 import { etcdOperation } from '../../src/crd/etcdoperation.ts';
 import { etcdSnapshot } from '../../src/crd/etcdsnapshot.ts';
@@ -40,6 +41,7 @@ export function generatedFiles(): Map<string, string> {
         etcdsnapshotschedules: etcdSnapshotSchedule,
       }),
     ],
+    ['src/crd/gen/defaults.ts', defaultList(etcdCluster.properties.spec)],
     ['docs/api.md', reference(kinds)],
     ['docs/rules.md', rulesPage()],
     ['docs/reasons.md', reasonsPage()],
@@ -58,6 +60,25 @@ function fieldList(schemas: Readonly<Record<OurPlural, TSchema>>): string {
   });
   return `${note.replace('#', '//')}export const fields = {\n${lists.join('')}} as const;\n`;
 }
+
+/** The operator does not load the schemas, so it gets their defaults as data. */
+function defaultList(spec: TSchema): string {
+  const found = JSON.stringify(defaultsOf(JSON.parse(JSON.stringify(spec))), undefined, 2);
+  return `${note.replace('#', '//')}export const specDefaults = ${found};\n`;
+}
+
+/** Undefined if the schema has no default at any depth. */
+function defaultsOf({ default: value, properties = {}, items }: Defaults): object | undefined {
+  const inner = Object.entries(properties).map(([name, schema]) => [name, defaultsOf(schema)]);
+  return unlessEmpty({
+    default: value,
+    properties: unlessEmpty(Object.fromEntries(inner)),
+    items: items && defaultsOf(items),
+  });
+}
+
+const unlessEmpty = (fields: object): object | undefined =>
+  Object.values(fields).some((field) => field !== undefined) ? fields : undefined;
 
 const kinds: readonly Referenced[] = [
   {

@@ -1,7 +1,7 @@
 // Which certificates a cluster needs, and for which names. Pure.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
-import { isServerName } from '../../crd/tls-problems.ts';
+import { isServerName } from '../../crd/validate.ts';
 import { canonicalName } from '../../values/server-name.ts';
 
 /** Each side has its own CA: of connections between members, and of connections with clients. */

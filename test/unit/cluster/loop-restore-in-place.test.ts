@@ -109,7 +109,7 @@ test('the old members serve until the new data is complete', async () => {
 test('with an invalid spec, the old members keep serving until somebody corrects it', async () => {
   const began = await begin(1);
   const { ground, clusterID } = began;
-  // As an older CRD accepts it.
+  // The CRD accepts such a size once it is stored.
   await edit(ground, { size: 2 });
   const operator = new Operator(ground);
   for (let pass = 0; pass < 20; pass += 1) {

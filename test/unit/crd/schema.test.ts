@@ -1,4 +1,4 @@
-// What every schema of ours has to be: documented, bounded, structural, and with whole defaults.
+// What every schema of ours has to be: documented, bounded, and structural.
 import { describe, expect, test } from '@jest/globals';
 import { messages } from '../../../src/crd/messages.ts';
 import {
@@ -7,7 +7,6 @@ import {
   etcdSnapshotCrd,
   etcdSnapshotScheduleCrd,
 } from '../../../tools/generate/crds.ts';
-import { defaulted } from '../../support/cluster-specs.ts';
 
 interface Field {
   readonly path: string;
@@ -60,19 +59,6 @@ describe.each([
 
   test('counts a new object as not seen yet', () => {
     expect(fields.find(({ path }) => path === '.status')?.schema['default']).toEqual({ observedGeneration: -1 });
-  });
-});
-
-describe('the schema of EtcdCluster', () => {
-  test('has whole defaults: the one of an object holds those inside it', () => {
-    const whole = defaulted({});
-    const spec = Object.fromEntries(
-      Object.entries(whole).map(([name]) => [
-        name,
-        ofCluster.find(({ path }) => path === `.spec.${name}`)?.schema['default'],
-      ]),
-    );
-    expect(spec).toEqual(whole);
   });
 });
 

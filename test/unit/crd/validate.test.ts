@@ -1,9 +1,9 @@
-// What slipped past admission is named in the same sentences.
+// What the operator finds in a spec that the API server has accepted.
 import { describe, expect, test } from '@jest/globals';
-import { limitBelowRequest, memoryUnit, messages, noQuantity } from '../../../src/crd/messages.ts';
-import { nameProblems, problems, type Latched } from '../../../src/crd/validate.ts';
+import { limitBelowRequest, memoryUnit, messages, noQuantity, tooOld } from '../../../src/crd/messages.ts';
+import { problems, type Latched } from '../../../src/crd/validate.ts';
 import { minors } from '../../../src/etcd/versions.ts';
-import { accepted, defaulted, numbers, refused, type Written } from '../../support/cluster-specs.ts';
+import { accepted, defaulted, numbers, onlyRefusedByOperator, type Written } from '../../support/cluster-specs.ts';
 
 const told = (says: readonly string[]) => says.map((sentence) => `${sentence}.`);
 
@@ -20,8 +20,22 @@ describe('values', () => {
     expect(problems(defaulted({ resources: { requests: { cpu } } }))).toEqual(told([noQuantity]));
   });
 
-  test.each(refused.filter(({ says }) => says.length > 0))('refuses $title', ({ spec, says }) => {
-    expect(problems(defaulted(spec)).toSorted()).toEqual(told(says).toSorted());
+  test.each<[Written, string]>([
+    [{ size: 4 }, messages.size],
+    [{ version: '3.5.22' }, tooOld('3.5.22')],
+    [{ storage: { size: 8 } }, messages.storageSize],
+    [{ tls: { cipherSuites: ['TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'] } }, messages.neededCipher],
+    [{ tls: { client: { extraNames: ['10.0.0.256'] } } }, messages.serverName],
+  ])('refuses %j, which the CRD accepts once it is stored', (spec, says) => {
+    expect(problems(defaulted(spec))).toEqual(told([says]));
+  });
+
+  test('refuses a version that only a newer CRD accepts', () => {
+    expect(problems(defaulted({ version: '3.8.0' }), { versions: ['3.7.3'] })).toEqual(told([messages.version]));
+  });
+
+  test.each(onlyRefusedByOperator)('refuses $title, which the API server accepts', ({ spec, says }) => {
+    expect(problems(defaulted(spec))).toEqual(told(says));
   });
 
   test.each([
@@ -37,11 +51,6 @@ describe('values', () => {
     { requests: { memory: 512 }, limits: { memory: '512Mi' } },
   ])('refuses memory with a wrong unit: %j', (resources) => {
     expect(problems(defaulted({ resources }))).toEqual(told([memoryUnit]));
-  });
-
-  test('refuses a wrong IPv6 address that the API server accepts', () => {
-    const tls = { client: { mode: 'Require', extraNames: ['1:2:3'] } };
-    expect(problems(defaulted({ tls }))).toEqual(told([messages.serverName]));
   });
 
   test('takes limits that equal the requests, and a limit alone', () => {
@@ -80,11 +89,6 @@ describe('what can not be taken back', () => {
     ['takes more storage', { storage: { size: '8193Mi' } }, []],
     ['refuses another medium', { storage: { medium: 'Memory' } }, [messages.storageMedium]],
     ['takes it where members may be replaced', { storage: { medium: 'Memory', updatePolicy: 'Replace' } }, []],
-    [
-      'refuses to put that to sleep',
-      { size: 0, storage: { medium: 'Memory', updatePolicy: 'Replace' } },
-      [messages.memoryHibernates],
-    ],
   ];
   test.each(cases)('%s', (_, spec, says) => {
     expect(problems(defaulted(spec), born)).toEqual(told(says));
@@ -104,14 +108,5 @@ describe('what can not be taken back', () => {
 
   test('nothing is compared with what is not known', () => {
     expect(problems(defaulted({ size: 1, version: '3.5.35', storage: { medium: 'Memory' } }), {})).toEqual([]);
-  });
-});
-
-describe('names', () => {
-  test.each(['a', 'etcd', 'my-etcd-2', 'a'.repeat(50)])('takes %s', (name) => {
-    expect(nameProblems(name)).toEqual([]);
-  });
-  test.each(['', '1etcd', '-etcd', 'etcd-', 'my.etcd', 'Etcd', 'a'.repeat(51)])('refuses "%s"', (name) => {
-    expect(nameProblems(name)).toEqual(told([messages.name]));
   });
 });

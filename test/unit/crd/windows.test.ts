@@ -1,8 +1,6 @@
 // When a window is open, by whose clocks, and until when the next is waited for.
 import { describe, expect, test } from '@jest/globals';
-import { messages } from '../../../src/crd/messages.ts';
-import { closedAt, windowProblems } from '../../../src/crd/windows.ts';
-import { exampleSpec } from '../desired/example.ts';
+import { closedAt } from '../../../src/crd/windows.ts';
 
 type Window = Parameters<typeof closedAt>[0][number];
 
@@ -60,7 +58,6 @@ describe('of several', () => {
 
   test('one that can not be read is none', () => {
     expect(at('2026-01-01T13:00:00Z', window('often', '1h'), ...nights)).toBe('2026-01-02T01:00:00Z');
-    expect(at('2026-01-01T01:00:00Z', window('0 1 * * *', 'long'))).toBe('2026-01-02T01:00:00Z');
     expect(at('2026-01-01T13:00:00Z', window('0 0 30 2 *', '1h'))).toBe('never');
   });
 });
@@ -87,11 +84,4 @@ describe('by the clocks of a place', () => {
   ])('%s', (_, time, given, is) => {
     expect(at(time, given)).toBe(is);
   });
-});
-
-test('what only a calendar knows is a problem as well', () => {
-  const of = (...windows: Window[]) => windowProblems(exampleSpec({ maintenance: { windows } }));
-  expect(of(window('0 2 30 2 *', '1h'))).toEqual([messages.windowSchedule]);
-  expect(of(window('0 9-5 * * *', '1h'))).toEqual([messages.windowSchedule]);
-  expect(of(window('0 2 29 2 *', '1h'))).toEqual([]);
 });

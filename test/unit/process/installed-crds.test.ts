@@ -9,7 +9,7 @@ import { FakeClock, settle } from '../../support/fake-clock.ts';
 import { FakeKube } from '../../support/fake-kube.ts';
 
 const advice =
-  'Apply the CRDs of this version: `kubectl apply --server-side -k manifests/crd`, or `helm upgrade` with crds.enabled.';
+  'This replica does no work until you apply the CRDs of this version: `kubectl apply --server-side -k manifests/crd`, or `helm upgrade` with crds.enabled.';
 
 /** A CRD of this version. `from` is replaced by `to`. */
 function kind(plural: string, from = '', to = ''): Definition {
@@ -34,7 +34,7 @@ function ground(...installed: readonly Definition[]) {
   };
   const begin = async () => {
     await install(...installed, ...others);
-    const checking = kinds.check(stopping.signal);
+    const checking = kinds.allowWork(stopping.signal);
     await settle();
     return { checking };
   };
@@ -43,9 +43,7 @@ function ground(...installed: readonly Definition[]) {
 
 test('CRDs of this version match, and are read once', async () => {
   const { begin, kinds, kube, said, counts } = ground(clusters, operations);
-  await (
-    await begin()
-  ).checking;
+  expect(await (await begin()).checking).toBe(true);
   expect([kinds.trouble(), said, counts, kube.calls]).toEqual([undefined, [], [0], { get: 4 }]);
 });
 
@@ -91,11 +89,11 @@ test.each([
   const why = `${says}. ${advice}`;
   expect([kinds.trouble(), said]).toEqual([why, [`warn: ${why}`]]);
   await clock.advance(10_000);
-  expect(said).toHaveLength(1);
+  expect([said.length, await Promise.race([checking, Promise.resolve('waits')])]).toEqual([1, 'waits']);
   for (const { metadata: { name = '' } = {} } of installed) kube.asOther().remove(definitions, { name });
   await install(clusters, operations);
   await clock.advance(2_000);
-  await checking;
+  expect(await checking).toBe(true);
   expect([kinds.trouble(), said.length, counts.at(0), counts.at(-1)]).toEqual([
     undefined,
     1,
@@ -107,35 +105,35 @@ test.each([
 test('a newer CRD matches', async () => {
   const newer = kind('etcdclusters', '"properties":{', '"properties":{"newer":{"type":"string"},');
   const { begin, kinds } = ground(newer, operations);
-  await (
-    await begin()
-  ).checking;
+  expect(await (await begin()).checking).toBe(true);
   expect(kinds.trouble()).toBeUndefined();
 });
 
 test('without the permission to read CRDs, the check says so once and ends', async () => {
   const { begin, kube, kinds, said, counts } = ground(clusters, operations);
   kube.forbid('get', 'CustomResourceDefinition');
-  await (
-    await begin()
-  ).checking;
+  expect(await (await begin()).checking).toBe(true);
   expect([kinds.trouble(), said.length, counts]).toEqual([undefined, 1, []]);
   expect(said[0]).toMatch(/^info: the operator is not allowed to read them: .*forbidden/);
 });
 
-test('while the API server is down, the check tries again', async () => {
+test('while the API server is down, the operator waits and says why', async () => {
   const { begin, clock, kube, kinds, counts } = ground(clusters, operations);
   kube.fail({ verb: 'get', error: new KubeError('Unavailable', 'away') });
   const { checking } = await begin();
-  expect([kinds.trouble(), counts]).toEqual([undefined, []]);
+  expect([kinds.trouble(), counts]).toEqual(['the operator waits until it can read its CRDs: away', []]);
   await clock.advance(2_000);
-  await checking;
+  expect(await checking).toBe(true);
   expect(counts).toEqual([0]);
 });
 
-test('the check ends with the operator', async () => {
+test('before the first answer, the replica is not ready', () => {
+  expect(ground().kinds.trouble()).toBe('the operator has not read its CRDs yet');
+});
+
+test('an operator that stops while it waits never begins to work', async () => {
   const { begin, stop } = ground();
   const { checking } = await begin();
   stop();
-  await checking;
+  expect(await checking).toBe(false);
 });

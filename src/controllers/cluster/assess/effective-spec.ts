@@ -1,21 +1,17 @@
 // What the spec asks for, as far as the operator can apply it. Pure.
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { isPausedByAnnotation } from '../../../crd/labels.ts';
-import { nameProblems, problems } from '../../../crd/validate.ts';
+import { problems } from '../../../crd/validate.ts';
 import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
 import type { Observed } from '../observed/observed.ts';
-import { areFirstMembersFinal, clusterName, latchedVersion } from './identity.ts';
+import { areFirstMembersFinal, latchedVersion } from './identity.ts';
 import { mediaOf } from './medium.ts';
 import { presumedVoters, voterCount } from './members.ts';
 
-/**
- * What is wrong with the spec, as sentences. Admission misses some of it: it does not know the history, and an older
- * CRD refuses less.
- */
+/** What is wrong with the spec although the API server has accepted it, as sentences. */
 export const specProblems: (o: Observed) => readonly string[] = oncePerObject((o) => {
   const latched = areFirstMembersFinal(o) ? `${latchedVersions(o).join()} ${mediaOf(o).join()}` : '';
-  const of = problemsOf(o.cluster.spec, latched);
-  return [...nameProblems(clusterName(o).name), ...of];
+  return problemsOf(o.cluster.spec, latched);
 });
 
 /** The versions of the voters. Before there are voters, the version that bootstrap chose. */

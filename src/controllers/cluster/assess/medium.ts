@@ -28,8 +28,7 @@ export const hasClaims = (o: Seen): boolean =>
   o.cluster.spec.storage.medium === 'Disk' || o.members.some(({ claim }) => claim !== undefined);
 
 /**
- * The media that the members really have. The spec can differ after a takeover of PVCs, or if an older CRD allowed the
- * edit.
+ * The media that the members really have. The spec can differ after a takeover of PVCs, or after an edit in two steps.
  */
 export function mediaOf(o: Seen): readonly Medium[] {
   const staying = o.members.filter((m) => m.latch.removed === undefined);

@@ -1,7 +1,7 @@
 // The PVC of a member. It has no owner: garbage collection must never delete data.
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { isReservedLabelOnClaims, isReservedOnClaims } from '../../../crd/metadata-problems.ts';
+import { isReservedLabelOnClaims, isReservedOnClaims } from '../../../crd/patterns.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim } from '../../../kube/objects.ts';
 import { storageHash } from './hashes.ts';

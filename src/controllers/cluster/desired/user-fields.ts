@@ -1,7 +1,7 @@
 // Labels, annotations and fields that the spec sets on an object. An annotation of the object has their names: so the operator can remove
 // what the spec no longer sets. Server-side apply does not do that for fields of the first POST.
 import { annotations } from '../../../crd/labels.ts';
-import { isReservedAnnotation, isReservedLabel } from '../../../crd/metadata-problems.ts';
+import { isReservedAnnotation, isReservedLabel } from '../../../crd/patterns.ts';
 import type { Patch } from '../../../kube/kube.ts';
 import type { KubeObject, ObjectMeta } from '../../../kube/objects.ts';
 import { matchesDesired } from './matches-desired.ts';

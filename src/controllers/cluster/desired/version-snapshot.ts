@@ -1,6 +1,6 @@
 // The EtcdSnapshot that the operator creates before the version changes. Pure.
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
-import { isReservedLabelOnClaims } from '../../../crd/metadata-problems.ts';
+import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
 import { hash } from '../../../values/hash.ts';
 import { clusterLabels, type ClusterName } from './names.ts';
 import { withInherited } from './user-fields.ts';

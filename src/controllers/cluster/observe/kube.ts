@@ -100,7 +100,6 @@ async function operationsOf(
   return (found?.items ?? []).filter(({ spec }) => spec.clusterName === name);
 }
 
-/** Under an older CRD the API server does not set the newest defaults. */
 const withAllDefaults = (cluster: EtcdCluster): EtcdCluster => ({ ...cluster, spec: withDefaults(cluster.spec) });
 
 /** The status reports a missing permission. Any other error ends the pass. */

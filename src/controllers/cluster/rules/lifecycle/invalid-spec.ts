@@ -1,12 +1,12 @@
-// Admission checks one edit and not the history, and an older CRD refuses less. So the operator checks the spec again.
+// Admission checks one edit and not the history, and cannot read every value. The operator checks the rest: src/crd/validate.ts.
 import { specProblems } from '../../assess/effective-spec.ts';
 import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
 
 export const invalidSpec: Rule = {
   name: 'invalid-spec',
-  does: 'Checks the spec again, also against what the members run.',
-  avoids: 'An older CRD, or an edit in two steps, lets an invalid spec through.',
+  does: 'Checks what the CRD cannot check, such as the spec against what the members run.',
+  avoids: 'An edit in two steps, or a value that the CRD cannot read, harms the members.',
   decide(o) {
     const found = specProblems(o);
     if (found.length === 0) return undefined;
