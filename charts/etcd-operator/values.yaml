@@ -25,7 +25,7 @@ imagePullSecrets: []
 # One replica works, and the others stand by.
 replicas: 2
 
-# The strategy of the Deployment.
+# The strategy of the Deployment. With the type Recreate, no operator works while the CRDs are older than the new one.
 updateStrategy: {}
 
 # The namespaces of the clusters. Empty: all namespaces, with a ClusterRole. Otherwise the chart creates Roles in these namespaces.
