@@ -10,6 +10,7 @@ import { create } from './create.ts';
 import { databaseFull, databaseTooSmall } from './database-full.ts';
 import { deleted } from './delete.ts';
 import { drained, drainedAmidGrowth } from './drain.ts';
+import { helmUpgrades } from './helm-upgrade.ts';
 import { hibernate, hibernateAndResize } from './hibernate.ts';
 import { medium } from './medium.ts';
 import { memberStopped } from './member-stopped.ts';
@@ -114,6 +115,7 @@ export const scenarios: readonly Scenario[] = [
   operatorFrozen,
   operatorSettings,
   operatorUpgrade,
+  ...helmUpgrades,
   releaseFiles,
   nodeCut,
   drainedAmidGrowth,

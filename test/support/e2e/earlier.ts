@@ -30,6 +30,14 @@ export async function earlierVersion(report: Report): Promise<EarlierVersion> {
   return { image, archives: [operator, join(folder, 'etcd.tar')], manifests: join(folder, 'manifests') };
 }
 
+/** Writes the chart of the previous release below this folder. Resolves to the folder of the chart. */
+export async function earlierChart(folder: string): Promise<string> {
+  const commit = await commitOf(versions['previous-release']);
+  await exec('git', ['archive', `--output=${join(folder, 'charts.tar')}`, commit, 'charts'], { cwd: checkout });
+  await exec('tar', ['--extract', '--file=charts.tar'], { cwd: folder });
+  return join(folder, 'charts/etcd-operator');
+}
+
 /** The slow part. Resolves to its folder in the cache. */
 export async function buildEarlier(report: Report): Promise<string> {
   const commit = await commitOf(versions['previous-release']);

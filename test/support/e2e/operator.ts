@@ -111,10 +111,15 @@ export async function lastDump(trial: Trial, cluster: string): Promise<string> {
   throw new Error(`no replica has looked at it: ${problems.join('; ') || 'there is none'}`);
 }
 
-/** Its debug pages are served to its own Pod only, hence the way through the kubelet. */
-async function askReplica({ kubeconfig, local }: Trial, pod: string, path: string): Promise<string> {
+/** Its debug pages are served to its own Pod only, hence the way through the kubelet. Throws the text of a page that is not OK. */
+export async function askReplica(
+  { kubeconfig, local }: Trial,
+  pod: string,
+  path: string,
+  podPort = debugPort,
+): Promise<string> {
   const place = ['--kubeconfig', kubeconfig, '--namespace', operatorNamespace];
-  const forward = ['port-forward', `pod/${pod}`, `:${debugPort}`, ...place];
+  const forward = ['port-forward', `pod/${pod}`, `:${podPort}`, ...place];
   const child = spawn(local?.kubectlPath ?? 'kubectl', forward, { stdio: ['ignore', 'pipe', 'ignore'] });
   try {
     const [line] = await once(child.stdout.setEncoding('utf8'), 'data', { signal: AbortSignal.timeout(askWithinMs) });
