@@ -1,25 +1,75 @@
 // EtcdCluster: the only source of its types and its CRD. After a change, run `npm run check -- --write`. Running code imports only types.
 import { Type, type Static } from '@sinclair/typebox';
+import { minors } from '../etcd/versions.ts';
 import type { KubeObject } from '../kube/objects.ts';
 import { auth } from './auth.ts';
 import { backup } from './backup.ts';
 import { etcd } from './etcd.ts';
 import { image } from './image.ts';
-import { integrity } from './integrity.ts';
 import { maintenance } from './maintenance.ts';
-import { messages } from './messages.ts';
+import { messages, tooOld } from './messages.ts';
 import { annotations, labels } from './metadata.ts';
-import { longestName, patterns, sizes } from './patterns.ts';
+import { longestName, patterns, sizes, versionPattern } from './patterns.ts';
 import { pod } from './pod.ts';
 import { quorumLossSpec } from './quorum-loss.ts';
-import { resources } from './resources.ts';
 import { restore } from './restore.ts';
-import { choice, flag, integer, object, text, unlessStored, type Rule } from './schema.ts';
+import { choice, flag, integer, object, quantities, text, unlessStored, type Rule } from './schema.ts';
 import { service } from './service.ts';
 import { status, type EtcdClusterStatus } from './status.ts';
 import { storage, storageChanges } from './storage.ts';
 import { tls } from './tls.ts';
-import { version } from './version.ts';
+
+const versionRules: readonly Rule[] = [
+  { rule: `self.matches('${versionPattern}')`, message: messages.version },
+  ...Object.values(minors).map(({ oldest, newest }) => {
+    const [major, minor, patch] = oldest.split('.');
+    const older = `self.startsWith('${major}.${minor}.') && int(self.split('.')[2]) < ${patch}`;
+    return unlessStored({ rule: `!self.matches('${versionPattern}') || !(${older})`, message: tooOld(newest) });
+  }),
+];
+
+const version = text(
+  'The etcd version, X.Y.Z from 3.4 to 3.7. An upgrade goes over each minor version, member by member. From 3.6 on, a downgrade by one minor version is possible. Default: the default of the operator when it creates the cluster. The cluster then keeps this version.',
+  { maxLength: 16, rules: versionRules },
+);
+
+const resources = object(
+  'CPU and memory of each member, as in a container. Default: requests of 100m CPU and 256Mi memory.',
+  {
+    requests: Type.Optional(quantities('CPU and memory that Kubernetes reserves for each member.')),
+    limits: Type.Optional(
+      quantities(
+        'CPU and memory that a member cannot exceed. etcd adapts to both limits when its container starts, also to limits that a LimitRange or an autoscaler sets. Default: none.',
+      ),
+    ),
+  },
+  { default: { requests: { cpu: '100m', memory: '256Mi' } } },
+);
+
+const integrity = object(
+  'What happens if the data of members differs. The operator compares the hash of all data that etcd keeps of each compaction (from 3.5 on).',
+  {
+    checkAtBoot: flag(
+      'A member that starts compares its data with the other members first. If the data differs, the member does not start. A change restarts the members, one at a time. Default: true.',
+      { default: true },
+    ),
+    onCorruption: choice(
+      'What the operator does with a member that has other data than more than half of all voters. Clients cannot use it in any case. Replace: a new member takes over, and the old PVC stays. Report: the operator waits for you. Default: Replace.',
+      ['Replace', 'Report'],
+      { default: 'Replace' },
+    ),
+    checkInterval: Type.Optional(
+      text(
+        'How often the leader compares the data of all members. A whole number of s, m or h, at least 1m, or 0s for never. If the data differs, etcd accepts no more writes (alarm CORRUPT) until the operator knows whose data is right. Members read all their data for this, and writes wait. A change restarts the members, one at a time. Default: 0s, and 1h for etcd 3.4, which keeps no hashes.',
+        {
+          maxLength: 16,
+          rules: [{ rule: `self.matches('${patterns.checkInterval}')`, message: messages.checkInterval }],
+        },
+      ),
+    ),
+  },
+  { default: { checkAtBoot: true, onCorruption: 'Replace' } },
+);
 
 const inheritedMetadata = object(
   'Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member.',

@@ -1,12 +1,45 @@
 // The reasons of `status.plan`: one table for the code, the conditions and docs/reasons.md. Names are a contract: alerts depend on them.
 import { personReasons } from './reasons/person.ts';
-import type { Nature, ReasonFacts } from './reasons/reason.ts';
+import { row, type Nature, type ReasonFacts } from './reasons/reason.ts';
 import { purposeReasons, waitingReasons } from './reasons/waiting.ts';
 import { restoreReasons } from './reasons/restore.ts';
-import { scheduleReasons } from './reasons/schedule.ts';
 import { snapshotReasons } from './reasons/snapshot.ts';
-import { spaceReasons } from './reasons/space.ts';
 import { workReasons } from './reasons/work.ts';
+
+const [work, waiting, purpose, person] = [row('work'), row('waiting'), row('purpose'), row('person')];
+
+/** Of EtcdSnapshotSchedules. They share some with EtcdSnapshots. */
+const scheduleReasons = {
+  WaitingForSnapshot: waiting(
+    'A snapshot is due, but the one before is not complete yet.',
+    'Usually nothing. If this repeats, choose a longer period, or a shorter `template.spec.timeout`.',
+  ),
+  Scheduled: purpose('The operator takes snapshots on schedule.'),
+  Suspended: purpose(
+    'The schedule is suspended: the operator takes no snapshots and deletes none.',
+    'To continue, set `spec.suspend` to false.',
+  ),
+  InvalidSchedule: person(
+    'The schedule is invalid, so the operator takes no snapshots.',
+    'Change the field that the message names.',
+  ),
+} as const;
+
+/** About the space in databases. */
+const spaceReasons = {
+  FreeingSpace: work(
+    'A database is full. The operator frees space, and then etcd accepts writes again.',
+    'Usually nothing. If this lasts, `status.plan.message` says which member it waits for.',
+  ),
+  Defragmenting: work(
+    'A member gives unused space of its database back to the disk, and answers no client meanwhile.',
+    'Nothing: this takes up to 20 s for each GB of data.',
+  ),
+  AlmostFull: row('purpose')(
+    'The data fills most of the database quota. etcd still accepts writes.',
+    'Delete keys, or set the size that `plan.action` names. Then the operator makes room without a stop of writes.',
+  ),
+} as const;
 
 const table = {
   ...workReasons,
