@@ -30,7 +30,7 @@ simulated clusters, and generated files. Only a part of the long tests runs, unl
 or all. The exit code is 1 if something fails.
 
 Options
-  --write   rewrite format and generated files first
+  --write   rewrite format, generated files, and the screens that tests print to test/fixtures
 
 Needs
   Node 24 with npm.

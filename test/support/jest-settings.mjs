@@ -1,6 +1,10 @@
 // Runs the TypeScript sources as ES modules. Node itself strips the types.
 
-const files = { extensionsToTreatAsEsm: ['.ts'], moduleFileExtensions: ['ts', 'mjs', 'js', 'json'] };
+const files = {
+  snapshotResolver: '<rootDir>/test/support/printed-words.mjs',
+  extensionsToTreatAsEsm: ['.ts'],
+  moduleFileExtensions: ['ts', 'mjs', 'js', 'json'],
+};
 
 /** Each file of tests loads all modules again. `npm run mutants` also runs unit tests this way. */
 export const isolated = {

@@ -20,5 +20,5 @@ export const goBackTo = (snapshotName: string): string =>
 function create(task: string): string {
   const spec = `{"clusterName":"shop","type":${task}}`;
   const head = '"apiVersion":"etcdoperator.dev/v1alpha1","kind":"EtcdOperation","metadata":{"generateName":"shop-"}';
-  return `\`echo '{${head},"spec":${spec}}' | kubectl -n prod create -f -\``;
+  return `echo '{${head},"spec":${spec}}' | kubectl -n prod create -f -`;
 }

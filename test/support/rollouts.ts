@@ -20,25 +20,15 @@ export const now = (short: string, ...modifiers: readonly MemberModifier[]) =>
   member(short, voter(), connectedTo(...others(short)), ...modifiers);
 export const old = (short: string, ...modifiers: readonly MemberModifier[]) => now(short, earlier, ...modifiers);
 export const all = members(old('a'), old('b'), old('c'));
-export const three = 'shop-aaaaa, shop-bbbbb and shop-ccccc still run the old spec.';
 
-export const restarts = (name: string, nth: number) =>
-  ({
-    kind: 'act',
-    reason: 'RestartingMember',
-    message: `The operator restarts ${name} (${String(nth)} of 3) with the new spec.`,
-    steps: [`EvictPod ${name}`],
-  }) as const;
-export const waits = (reason: string, message: string, words: { next?: string; action?: string } = {}) =>
-  ({ kind: 'wait', reason, message, ...words, holds: [] }) as const;
+export const restarts = (name: string) =>
+  ({ kind: 'act', reason: 'RestartingMember', steps: [`EvictPod ${name}`] }) as const;
+export const waits = (reason: string) => ({ kind: 'wait', reason, holds: [] }) as const;
 
 /** It is midnight. */
 export const windows = (schedule: string): Modifier =>
   withSpec({ maintenance: { windows: [{ schedule, duration: '1h' }] } });
 export const closedUntil2 = windows('0 2 * * *');
-export const opensAt2 = { next: 'The next maintenance window opens at 2026-01-01T02:00:00Z.' };
-/** What the user does about a paused rollout. */
-export const continues = { action: 'To continue, set `spec.rollout.paused` to false.' };
 
 /** Five seconds ago. */
 export const asked = (changes: Partial<NonNullable<Observed['restart']>> = {}): Modifier => {
@@ -48,7 +38,6 @@ export const asked = (changes: Partial<NonNullable<Observed['restart']>> = {}): 
 
 /** The Pod was created so many seconds from now. */
 export const made = (seconds: number): MemberModifier => pod({ createdAt: moment + seconds * 1000 });
-export const whenMembersAreThere = { next: 'Members restart when new members have joined and old members have left.' };
 
 const changes = { resources: { requests: { cpu: '2' } } };
 

@@ -1,49 +1,66 @@
-// A table of the answers of one rule, word for word. Each case has a title, an observation and the answer.
+// A table of the answers of one rule. Each case has a title, an observation, and the reason and steps of the answer.
+// No case has the words of an answer: the screens in test/fixtures have them.
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
 import { rulesWithout } from '../../src/controllers/cluster/plan.ts';
 import { targetOf } from '../../src/controllers/cluster/steps/step.ts';
-import { withoutUndefined } from '../../src/values/without-undefined.ts';
+import { commandsIn, faultsOf, membersIn, textOf } from './wording.ts';
 
 interface Said {
   readonly kind: 'act' | 'wait' | 'stalled';
   readonly reason: string;
-  readonly message: string;
-  readonly next?: string;
-  readonly action?: string;
   /** Kind and target of each step of an act. */
   readonly steps?: readonly string[];
   /** The rules that a wait holds back. */
   readonly holds?: readonly string[];
 }
 
-export interface Case {
+/** Values in an answer, which no rewording changes. Each is checked only where a case has it. */
+interface Values {
+  /** All members that the words name. */
+  readonly names?: readonly string[];
+  /** All commands that the user can paste. */
+  readonly commands?: readonly string[];
+  /** Some other values in the words: a version, a size, a field, or a quote. */
+  readonly mentions?: readonly string[];
+  /** How long until the wait ends by the clock. */
+  readonly waitsMs?: number;
+}
+
+export interface Case extends Values {
   readonly given: Observed;
   /** Absent if the rule has nothing to do. */
   readonly says?: Said;
+  /** Only words tell the cause from others with the same reason, so test/fixtures/words shows them. */
+  readonly printed?: true;
 }
 
 export function table(rule: Rule, cases: Readonly<Record<string, Case>>): void {
-  test.each(Object.entries(cases))('%s', (_, { given, says }) => {
-    const answer = said(rule, given);
-    expect(answer).toEqual(says);
-    expect(tooLong(answer)).toEqual([]);
+  test.each(Object.entries(cases))('%s', (_, { given, says, printed, ...values }) => {
+    expect(said(rule, given)).toEqual(says);
+    expect(valuesOf(rule, given, values)).toMatchObject(values);
+    expect(faultsOf(rule.decide(given))).toEqual([]);
+    if (printed) expect(textOf(rule.decide(given))).toMatchSnapshot();
   });
 }
 
-/** The status cuts texts off at this length. Only commands can be longer. */
-const longest = 200;
-
-const tooLong = ({ message, next, action }: Partial<Said> = {}): readonly (string | undefined)[] =>
-  [message, next, action?.replaceAll(/`[^`]+`/g, 'COMMAND')].filter((text) => (text ?? '').length > longest);
+function valuesOf(rule: Rule, o: Observed, { mentions = [] }: Values) {
+  const verdict = rule.decide(o);
+  const until = verdict?.kind === 'act' ? undefined : verdict?.until;
+  return {
+    names: membersIn(verdict),
+    commands: commandsIn(verdict),
+    mentions: mentions.filter((value) => textOf(verdict).includes(value)),
+    waitsMs: until === undefined ? undefined : until - o.now,
+  };
+}
 
 export function said(rule: Rule, o: Observed): Said | undefined {
   const verdict = rule.decide(o);
   if (verdict === undefined) return undefined;
-  const { kind, reason, message, next, action } = verdict;
-  const words = withoutUndefined<Omit<Said, 'steps' | 'holds'>>({ kind, reason, message, next, action });
+  const { kind, reason } = verdict;
   return verdict.kind === 'act'
-    ? { ...words, steps: verdict.steps.map((step) => `${step.kind} ${targetOf(step)}`) }
-    : { ...words, holds: rulesWithout(verdict.lacks) };
+    ? { kind, reason, steps: verdict.steps.map((step) => `${step.kind} ${targetOf(step)}`) }
+    : { kind, reason, holds: rulesWithout(verdict.lacks) };
 }

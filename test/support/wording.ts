@@ -1,10 +1,10 @@
-// What a program can check in a text of the status. CONTRIBUTING.md has the other habits.
+// What a program can check in the words of a status, however they are worded. CONTRIBUTING.md has the other habits.
 
 /** The status cuts texts off at this length. */
 const longest = 200;
 
-/** Only developers of this project know them: docs/architecture.md defines them. Users read PVC, replacement, new member. */
-const houseWords = /\b(claims?|successors?|newcomers?|tickets?|voided|latch(es|ed)?)\b/i;
+/** Words for developers, from docs/architecture.md. After a hyphen, such a word is a part of the name of an object. */
+const houseWords = /(?<!-)\b(claims?|successors?|newcomers?|tickets?|voided|latch(es|ed)?)\b/i;
 
 /** One line for each fault. A command counts as one word, because the field `action` has more room. */
 export function faultsIn(text: string): readonly string[] {
@@ -14,4 +14,29 @@ export function faultsIn(text: string): readonly string[] {
     ...(prose.length > longest ? [`more than ${longest} characters: ${text}`] : []),
     ...(word === undefined ? [] : [`users do not know the word "${word}": ${text}`]),
   ];
+}
+
+/** Of a verdict, a plan or a status. */
+interface Words {
+  readonly message?: string | undefined;
+  readonly next?: string | undefined;
+  readonly action?: string | undefined;
+}
+
+/** Only in `action` is there room for a long command. */
+export const faultsOf = ({ message = '', next = '', action = '' }: Words = {}): readonly string[] =>
+  [message.replaceAll('`', '"'), next.replaceAll('`', '"'), action].flatMap(faultsIn);
+
+export const textOf = ({ message, next, action }: Words = {}): string =>
+  [message, next, action].filter((text) => text !== undefined).join('\n');
+
+const command = /`((?:kubectl|etcdctl|echo|helm) [^`]+)`/g;
+
+export const commandsIn = (words?: Words): readonly string[] =>
+  [...textOf(words).matchAll(command)].map(([, text = '']) => text);
+
+/** Outside of commands, in the order of the alphabet. */
+export function membersIn(words?: Words): readonly string[] {
+  const prose = textOf(words).replaceAll(command, '');
+  return [...new Set(prose.match(/\bshop-[a-z0-9]{5}\b(?!-)/g))].sort();
 }

@@ -15,9 +15,15 @@ export function checkSteps(write: boolean): Steps {
     { name: 'format', run: () => runProgram('prettier/bin/prettier.cjs', [...format(write), '.'], rewrite) },
     { name: 'lint', run: () => runProgram('oxlint/bin/oxlint', ['--deny-warnings'], 'No comment may silence a rule.') },
     { name: 'types', run: () => runProgram('typescript/bin/tsc', types, '') },
-    { name: 'unit', run: () => runJest(['test/unit/', 'test/worlds/']) },
+    { name: 'unit', run: () => runUnit(write) },
   ];
   return write ? [generated, ...others] : [generated, others];
+}
+
+/** The screens in test/fixtures are what tests print, so only a run of the tests can write them. */
+function runUnit(write: boolean): Promise<StepResult> {
+  const tests = ['test/unit/', 'test/worlds/'];
+  return write ? runJest(tests, ['--updateSnapshot'], { UPDATE_GOLDEN: '1' }) : runJest(tests, ['--ci']);
 }
 
 /** Only what has changed is checked again. */

@@ -12,7 +12,7 @@ const b = left('Claim', 'b', { latch: { ...ran('c1'), removed: 'Replaced' } });
 const adopted = observed(withSpec({ size: 1 }), says('Adopt'), members(alone), withoutQuorum);
 
 test('the plan has the command that allows the takeover', () => {
-  const { reason, action } = said(quorum, leaves(b)(adopted)) ?? {};
+  const { reason, action } = quorum.decide(leaves(b)(adopted)) ?? {};
   expect(reason).toBe('WaitingForLeader');
   expect(action).toContain('`kubectl -n prod annotate pvc shop-bbbbb etcdoperator.dev/removed-`');
 });
@@ -24,5 +24,5 @@ test('after that command the operator takes the PVC over', () => {
 
 test('PVCs of other etcd clusters are not named', () => {
   const other = { ...b, latch: { ...b.latch, clusterID: 'c9' } };
-  expect(said(quorum, leaves(other)(adopted))?.action).not.toContain('shop-bbbbb');
+  expect(quorum.decide(leaves(other)(adopted))?.action).not.toContain('shop-bbbbb');
 });

@@ -1,7 +1,7 @@
-// What `kubectl describe` prints of a cluster in trouble, for each situation. UPDATE_GOLDEN=1 writes test/fixtures/describe again: read the
-// diff like a person who was woken by an alert. At every look the test also compares the status with the state of the fakes, and looks without
+// What `kubectl describe` prints of a cluster in trouble, for each situation. Read the diff of test/fixtures/describe
+// like a person who was woken by an alert. At every look the test also compares the status with the state of the fakes, and looks without
 // a change must leave the status as it is.
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe as group, expect, test } from '@jest/globals';
 import { describe } from '../../support/describe/describe.ts';
@@ -9,11 +9,10 @@ import { play, situations } from '../../support/describe/play.ts';
 import type { Scene } from '../../support/describe/scene.ts';
 import type { Situation } from '../../support/describe/situation.ts';
 import { cutOffTexts } from '../../support/describe/truth.ts';
+import { expectPrinted, isRewriting } from '../../support/screens.ts';
 
 const folder = join(import.meta.dirname, '../../fixtures/describe');
 const fileOf = ({ title }: Situation): string => `${title.toLowerCase().replace(/[^a-z]+/g, '-')}.txt`;
-
-const isUpdate = process.env['UPDATE_GOLDEN'] === '1';
 
 async function sceneOf(situation: Situation): Promise<Scene> {
   const { passes, meanwhile } = situation;
@@ -35,15 +34,14 @@ group('kubectl describe', () => {
     const path = join(folder, fileOf(situation));
     const scene = await sceneOf(situation);
     const text = await textOf(scene);
-    if (isUpdate) writeFileSync(path, text);
-    expect(text).toBe(readFileSync(path, 'utf8'));
+    expectPrinted(path, text);
     expect(cutOffTexts(await scene.status())).toEqual([]);
   });
 
   test('each file has its situation', () => {
     const files = situations.map(fileOf).sort();
     const others = readdirSync(folder).filter((file) => !files.includes(file));
-    if (isUpdate) others.forEach((file) => rmSync(join(folder, file)));
+    if (isRewriting) others.forEach((file) => rmSync(join(folder, file)));
     expect(readdirSync(folder).sort()).toEqual(files);
   });
 });

@@ -24,7 +24,7 @@ const former = member('d', noPod(), latched({ removed: 'Scaled' }), ticket('none
 
 test('the PVC of a removed member does not count as data of a hibernated cluster', () => {
   const asleep = (...all: readonly Member[]) => observed(withSpec({ size: 0 }), members(...all), withoutQuorum);
-  expect(said(hibernate, asleep(member('a', voter(), noPod()), former))?.message).toContain('1 PVC keeps the data');
+  expect(hibernate.decide(asleep(member('a', voter(), noPod()), former))?.message).toContain('1 PVC');
   expect(said(hibernate, asleep(former))?.reason).toBe('DataLost');
 });
 

@@ -19,8 +19,6 @@ table(scale, {
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
-      message:
-        'The operator deletes new members that cannot start, because their PVC, volume or node is lost: shop-ddddd and shop-eeeee.',
       steps: [
         'DeleteService shop-ddddd',
         'DeleteClaim shop-ddddd',
@@ -40,11 +38,6 @@ table(unstartedLearner, {
         member('d', added(), noPod(), latch({ memberID: 'd1', claimUID: 'claim-d' }), claim({ volumeGone: true })),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message: 'The operator removes the learner shop-ddddd, which never started: its volume is deleted.',
-      steps: ['Latch shop-ddddd', 'RemoveLearner shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-ddddd', 'RemoveLearner shop-ddddd'] },
   },
 });

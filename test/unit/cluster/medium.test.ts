@@ -28,7 +28,7 @@ import {
   withStatus,
   type Modifier,
 } from '../../support/observed.ts';
-import { closedUntil2, opensAt2 } from '../../support/rollouts.ts';
+import { closedUntil2 } from '../../support/rollouts.ts';
 import { bare, disks, lookedFor, memory, mixed, onDisk, to } from '../../support/media.ts';
 import { said } from '../../support/rule-table.ts';
 import { sized } from '../../support/on-volumes.ts';
@@ -131,23 +131,16 @@ describe('replaced is', () => {
     expect(fates(o)).toEqual(expected);
   });
 
-  test.each<[string, Modifier, string, string]>([
-    [
-      'a pause',
-      withSpec({ rollout: { paused: true } }),
-      'RolloutPaused',
-      'The operator replaces no member while the rollout is paused.',
-    ],
-    ['a closed window', closedUntil2, 'WaitingForWindow', opensAt2.next],
-    [
-      'a downgrade',
-      way,
-      'WaitingForDowngrade',
-      'The operator replaces members after the downgrade: no member can join during a downgrade.',
-    ],
-  ])('%s stops replacements, and the plan says so', (_, hold, reason, next) => {
-    const message = `${b ?? ''}: its data is in memory, and the spec asks for a volume.`;
-    expect(said(storage, observed(to('Disk'), hold, mixed))).toMatchObject({ kind: 'wait', reason, message, next });
+  test.each<[string, Modifier, string]>([
+    ['a pause', withSpec({ rollout: { paused: true } }), 'RolloutPaused'],
+    ['a closed window', closedUntil2, 'WaitingForWindow'],
+    ['a downgrade', way, 'WaitingForDowngrade'],
+  ])('%s stops replacements, and the plan says so', (_, hold, reason) => {
+    expect(storage.decide(observed(to('Disk'), hold, mixed))).toMatchObject({
+      kind: 'wait',
+      reason,
+      message: expect.stringContaining(nameOf('b')),
+    });
   });
 
   test('other rules report a replacement', () => {

@@ -48,22 +48,21 @@ const larger = withSpec({ resources: { limits: { cpu: '2' } } });
 const is = (...modifiers: readonly Modifier[]): Observed =>
   observed(withSpec({ storage: medium }), ...modifiers, wants('3.5.35'));
 
-const image = (name: string, nth: number, of = 3) => ({
+const image = (name: string) => ({
   kind: 'act',
   reason: 'RestartingMember',
-  message: `The operator restarts ${name} (${String(nth)} of ${String(of)}) with etcd 3.5.35.`,
   steps: [`WriteTicket ${name}`, `Latch ${name}`, `ChangeImage ${name}`],
 });
 
 describe('during a downgrade, members in memory only get the new image', () => {
   test.each<[string, Observed, unknown]>([
-    ['if the spec asks for other resources', is(larger, three), image('shop-bbbbb', 1)],
-    ['one member after another', is(larger, half), image('shop-ccccc', 2)],
-    ['if an EtcdOperation asks for a restart', is(asked(), three), image('shop-bbbbb', 1)],
+    ['if the spec asks for other resources', is(larger, three), image('shop-bbbbb')],
+    ['one member after another', is(larger, half), image('shop-ccccc')],
+    ['if an EtcdOperation asks for a restart', is(asked(), three), image('shop-bbbbb')],
     [
       'the only voter',
       is(larger, withSpec({ size: 1 }), members(memory('3.6.16', 'a')), budgetOf(1)),
-      image('shop-aaaaa', 1, 1),
+      image('shop-aaaaa'),
     ],
   ])('%s', (_, o, says) => {
     expect(said(rollout, o)).toEqual(says);
@@ -77,9 +76,6 @@ describe('during a downgrade, members in memory only get the new image', () => {
     expect(said(downgrade, is(change, half))).toEqual({
       kind: 'wait',
       reason: 'WaitingForDowngrade',
-      message:
-        'During the downgrade to 3.5, only the image of shop-aaaaa, shop-bbbbb and shop-ccccc changes. A new Pod would lose the data in memory, and no replacement can join.',
-      next: 'After the downgrade, members with the whole spec replace the old ones.',
       holds: [],
     });
   });

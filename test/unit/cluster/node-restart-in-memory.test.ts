@@ -12,12 +12,12 @@ const [a, b] = [member('a', noClaim(), voter(), connectedTo('b')), member('b', n
 
 test('a voter in memory whose node was started anew is lost at once', () => {
   const lost = member('c', noClaim(), voter(), emptied);
-  expect(said(departures, observed(inMemory, members(a, b, lost, member('d', noClaim(), held()))))).toMatchObject({
+  const o = observed(inMemory, members(a, b, lost, member('d', noClaim(), held())));
+  expect(said(departures, o)).toMatchObject({
     reason: 'RemovingVoter',
-    message:
-      'The operator removes shop-ccccc, because its data was in memory, and its node has restarted. 2 voters remain.',
     steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'],
   });
+  expect(departures.decide(o)?.message).toMatchSnapshot();
 });
 
 test('one whose container ended for another reason is not', () => {

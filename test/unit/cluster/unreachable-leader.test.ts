@@ -4,7 +4,6 @@ import { departures } from '../../../src/controllers/cluster/rules/members/depar
 import { learners } from '../../../src/controllers/cluster/rules/members/learners.ts';
 import { connectedTo } from '../../support/fates.ts';
 import { learner, member, members, observed, running, unreachable, voter, withSpec } from '../../support/observed.ts';
-import { said } from '../../support/rule-table.ts';
 
 const follower = (short: string, ...peers: readonly string[]) =>
   member(short, voter(), connectedTo(...peers), (m) =>
@@ -14,20 +13,21 @@ const [a, b, c] = [follower('a', 'b', 'c'), follower('b', 'a', 'c'), member('c',
 
 test('the removal of a voter waits', () => {
   const o = observed(withSpec({ size: 1 }), members(a, b, c));
-  expect(said(departures, o)?.message).toMatch(/the operator cannot reach the leader, shop-ccccc\.$/);
+  expect(departures.decide(o)?.message).toContain('shop-ccccc');
+  expect(departures.decide(o)?.message).toMatchSnapshot();
 });
 
 test('where no member leads, the message says so', () => {
   const silent = running({ linearizable: true });
   const o = observed(withSpec({ size: 1 }), members(...[a, b].map(silent).map(leaderless), c));
-  expect(said(departures, o)?.message).toMatch(/the cluster has no leader now\.$/);
+  expect(departures.decide(o)?.message).toMatchSnapshot();
 });
 
 test('the removal of a learner waits', () => {
   const going = member('d', learner(), (m) =>
     m.claim === undefined ? m : { ...m, claim: { ...m.claim, deleting: true } },
   );
-  expect(said(learners, observed(members(a, b, c, going)))?.message).toContain('cannot reach the leader');
+  expect(learners.decide(observed(members(a, b, c, going)))?.message).toMatchSnapshot();
 });
 
 function leaderless(m: typeof a): typeof a {

@@ -1,5 +1,6 @@
-// Golden pairs: a spec and all its objects. UPDATE_GOLDEN=1 writes the outputs again: read their diff like code.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+// Golden pairs: a spec and all its objects. `npm run check -- --write` writes the outputs again.
+// Read their diff like code: a changed Pod restarts every member of every cluster.
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse, stringify } from 'yaml';
@@ -11,6 +12,7 @@ import { desiredPod, type PodInput } from '../../../src/controllers/cluster/desi
 import { desiredMemberService, desiredServices } from '../../../src/controllers/cluster/desired/services.ts';
 import { withDefaults } from '../../../src/crd/defaults.ts';
 import { joinTicket, newTicket, voidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
+import { expectPrinted } from '../../support/screens.ts';
 
 interface Input extends PodInput {
   readonly members: readonly string[];
@@ -33,8 +35,7 @@ describe('the objects for', () => {
     const text = objectsOf(input)
       .map((object) => stringify(object, { lineWidth: 0, aliasDuplicateObjects: false, singleQuote: true }))
       .join('---\n');
-    if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(path, text);
-    expect(text).toBe(readFileSync(path, 'utf8'));
+    expectPrinted(path, text);
   });
 
   test('each output has its input', () => {

@@ -1,6 +1,6 @@
-// The screen of `kubectl etcdc status`, for some situations of test/support/describe. UPDATE_GOLDEN=1 writes test/fixtures/status and the
-// picture docs/status.svg again: read the texts aloud.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+// The screen of `kubectl etcdc status`, for some situations of test/support/describe. `npm run check -- --write` writes
+// test/fixtures/status, the example in docs/plugin.md and the picture docs/status.svg again: read the texts aloud.
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { styleText } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
@@ -10,6 +10,7 @@ import { overview, screen, type Paint } from '../../../src/plugin/screen.ts';
 import { picture } from '../../../tools/site/terminal.ts';
 import { sceneOf } from '../../support/describe/play.ts';
 import type { Scene } from '../../support/describe/scene.ts';
+import { expectPrinted } from '../../support/screens.ts';
 
 const folder = join(import.meta.dirname, '../../fixtures/status');
 
@@ -43,8 +44,7 @@ describe('the screen', () => {
   test.each(titles)('%s', async (title) => {
     const text = await textOf(await sceneOf(title));
     const path = join(folder, fileOf(title));
-    if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(path, text);
-    expect(text).toBe(readFileSync(path, 'utf8'));
+    expectPrinted(path, text);
     const long = text.split('\n').filter((line) => line.length > 100 && !line.includes('`'));
     expect(long).toEqual([]);
   });
@@ -84,20 +84,16 @@ describe('the screen', () => {
     const clusters = await Promise.all(
       ['nothing happens', 'volumes cannot grow'].map(async (title) => (await sceneOf(title)).ground.cluster()),
     );
-    expect(overview(clusters, () => ({ now: 0 }))).toBe(`prod/shop  WORKS, can lose 1 more member
-prod/shop  WORKS, can lose 1 more member
-           Set \`spec.storage.updatePolicy: Replace\`, and members on new volumes replace the old
-           ones. Or set the spec back.
-`);
+    expect(overview(clusters, () => ({ now: 0 }))).toMatchSnapshot();
   });
 
   test('is the one in docs/plugin.md, and in the picture', async () => {
     const command = '$ kubectl etcdc status shop\n';
-    const shown = readFileSync(join(folder, 'the-node-of-a-follower-is-down.txt'), 'utf8');
-    expect(readFileSync('docs/plugin.md', 'utf8')).toContain(command + shown);
+    const shown = command + (await textOf(await sceneOf('the node of a follower is down')));
+    const [before, example] = readFileSync('docs/plugin.md', 'utf8').split(command);
+    expectPrinted('docs/plugin.md', `${before ?? ''}${example?.replace(/^[^]*?(?=^```)/m, () => shown) ?? shown}`);
     const drawn = picture(command + (await textOf(await sceneOf('the node of a follower is down'), colours)));
-    if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync('docs/status.svg', drawn);
-    expect(readFileSync('docs/status.svg', 'utf8')).toBe(drawn);
+    expectPrinted('docs/status.svg', drawn);
   });
 
   test('each file has its situation', () => {

@@ -26,13 +26,7 @@ const changed: MemberModifier = (m) => ({
   service: { uid: 'theirs', changed: { addedSelectors: [], without: none } },
 });
 
-const says = {
-  kind: 'act',
-  reason: 'ApplyingMemberServices',
-  message: 'The operator creates or updates the Services of members: shop-ccccc.',
-  next: 'Members that are connected stay connected.',
-  steps: ['ApplyService shop-ccccc'],
-} as const;
+const says = { kind: 'act', reason: 'ApplyingMemberServices', steps: ['ApplyService shop-ccccc'] } as const;
 
 const withThird = (...is: readonly MemberModifier[]) =>
   members(member('a', voter()), member('b', voter()), member('c', ...is));

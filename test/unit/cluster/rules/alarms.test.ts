@@ -30,13 +30,7 @@ const alarmed = (...all: readonly AlarmFacts[]) => running({ alarms: all.length 
 const stopped = down('etcd ended with code 1: found data inconsistency with peers', 'DataDiffers');
 const noted = latched({ data: 'Differs' });
 
-const disarming = {
-  kind: 'act',
-  reason: 'DisarmingAlarm',
-  message:
-    'The members that clients can use have the same data. The operator disarms the alarm CORRUPT, and etcd accepts writes again.',
-  steps: ['Disarm alarm CORRUPT'],
-} as const;
+const disarming = { kind: 'act', reason: 'DisarmingAlarm', steps: ['Disarm alarm CORRUPT'] } as const;
 
 table(alarms, {
   'no alarm is on': { given: observed() },
@@ -48,12 +42,7 @@ table(alarms, {
       corrupt({ type: 'CORRUPT', memberID: 'b1' }, { type: 'CORRUPT' }),
       compared({ a: 'x', b: 'x', c: 'x' }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'FalseAlarm',
-      message: 'All members have the same data. The operator disarms the alarm CORRUPT, and etcd accepts writes again.',
-      steps: ['Disarm alarm CORRUPT b1', 'Disarm alarm CORRUPT'],
-    },
+    says: { kind: 'act', reason: 'FalseAlarm', steps: ['Disarm alarm CORRUPT b1', 'Disarm alarm CORRUPT'] },
   },
   'CORRUPT, and the member with other data has just left': {
     given: observed(
@@ -82,35 +71,18 @@ table(alarms, {
       ),
       compared({ a: 'x', b: 'x' }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message: 'etcd refuses writes (alarm CORRUPT). The alarm stays, because shop-ccccc is not healthy: no answer.',
-      next: 'The operator disarms the alarm when all members have the same data.',
-      holds: rulesWithout(['same data']),
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: rulesWithout(['same data']) },
+    names: ['shop-ccccc'],
   },
   'CORRUPT, and the only voter': {
     given: observed(members(member('a', voter(), alarmed()))),
-    says: {
-      kind: 'act',
-      reason: 'FalseAlarm',
-      message: 'All members have the same data. The operator disarms the alarm CORRUPT, and etcd accepts writes again.',
-      steps: ['Disarm alarm CORRUPT'],
-    },
+    says: { kind: 'act', reason: 'FalseAlarm', steps: ['Disarm alarm CORRUPT'] },
   },
   'CORRUPT without quorum': { given: observed(corrupt(), withoutQuorum) },
   'an alarm of a newer etcd': {
     given: observed(raising({ type: 'UNKNOWN', memberID: 'b1' })),
-    says: {
-      kind: 'stalled',
-      reason: 'UnknownAlarm',
-      message:
-        'The operator adds, promotes and updates no member: etcd has raised an alarm that the operator does not know.',
-      action:
-        'Find the alarm with `kubectl -n prod exec svc/shop-client -- etcdctl alarm list`. Fix its cause, then run `etcdctl alarm disarm`.',
-      holds: ['learners', 'scale', 'rollout', 'defragmentation'],
-    },
+    says: { kind: 'stalled', reason: 'UnknownAlarm', holds: ['learners', 'scale', 'rollout', 'defragmentation'] },
+    commands: ['kubectl -n prod exec svc/shop-client -- etcdctl alarm list', 'etcdctl alarm disarm'],
   },
   'the answer of a wrong member does not count': {
     given: observed(members(member('a', voter(), running({ alarms: [{ type: 'CORRUPT' }], memberID: 'other' })))),

@@ -45,35 +45,25 @@ const all = [...rootEntries, ...entriesOfApp];
 const wanted = withSpec({ auth: authSpec() });
 const https = members(...['a', 'b', 'c'].map((short) => member(short, voter(), secure)));
 
-const later = {
-  kind: 'wait',
-  reason: 'WaitingForAuthentication',
-  next: 'The operator continues by itself.',
-  holds: [],
-} as const;
+const later = { kind: 'wait', reason: 'WaitingForAuthentication', holds: [] } as const;
 
 table(authentication, {
   'a cluster without users': { given: observed() },
   'users that others made': { given: observed(inEtcd([...all, { kind: 'Enabled' }])) },
   'etcd does not answer': {
     given: observed(wanted),
-    says: { ...later, message: 'etcd does not answer questions about its users yet.' },
+    says: later,
+    printed: true,
   },
   'new users are noted first': {
     given: observed(wanted, https, inEtcd([])),
-    says: {
-      kind: 'act',
-      reason: 'ChangingUsers',
-      message: 'The operator updates users and roles in etcd: root, writer and app.',
-      steps: ['NoteAuth authentication'],
-    },
+    says: { kind: 'act', reason: 'ChangingUsers', steps: ['NoteAuth authentication'] },
   },
   'then they are created, and their passwords are noted last': {
     given: observed(wanted, https, inEtcd(rootEntries), noted(all, {})),
     says: {
       kind: 'act',
       reason: 'ChangingUsers',
-      message: 'The operator updates users and roles in etcd: writer and app.',
       steps: [
         ...entriesOfApp.map(() => 'ChangeAuth authentication'),
         'SetPassword authentication',
@@ -91,7 +81,6 @@ table(authentication, {
     says: {
       kind: 'act',
       reason: 'ChangingUsers',
-      message: 'The operator updates users and roles in etcd: app and writer.',
       steps: [...entriesOfApp.map(() => 'ChangeAuth authentication'), 'NoteAuth authentication'],
     },
   },
@@ -102,52 +91,32 @@ table(authentication, {
       inEtcd(all),
       noted(all, { app: 'uid/0' }),
     ),
-    says: { ...later, message: 'These users and roles change after the upgrade to etcd 3.5: app.' },
+    says: later,
+    printed: true,
   },
   'passwords wait until a member accepts https': {
     given: observed(withSpec({ auth: authSpec(), tls: tlsSpec('Allow', 'Disabled') }), inEtcd([])),
-    says: {
-      ...later,
-      message:
-        'The operator sends passwords only over https. So these users and roles change later: root, writer and app.',
-    },
+    says: later,
+    printed: true,
   },
   'the spec has users, and no client TLS': {
     given: observed(withSpec({ auth: authSpec({ enabled: false }) }), inEtcd(all), noted(all, { app: 'uid/0' })),
-    says: {
-      kind: 'stalled',
-      reason: 'PasswordsNeedTLS',
-      message: 'The operator sends passwords only over https. So these users and roles change later: app.',
-      next: 'The operator continues when members accept https.',
-      action: 'Set spec.tls.client.mode to Allow.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'PasswordsNeedTLS', holds: [] },
   },
   'a Secret does not exist': {
     given: observed(wanted, inEtcd(all, {}), noted(all, {})),
-    says: {
-      kind: 'stalled',
-      reason: 'PasswordMissing',
-      message: 'These users have no password: app. Secret login does not exist. Authentication stays off until then.',
-      next: 'The operator sets the password within a minute after the Secret has one.',
-      action: 'Create the Secret: `kubectl -n prod create secret generic login --from-literal=password=PASSWORD`.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
+    commands: ['kubectl -n prod create secret generic login --from-literal=password=PASSWORD'],
   },
   'a Secret has no such key': {
     given: observed(wanted, inEtcd([...all, { kind: 'Enabled' }], { 'login/password': '' }), noted(all, {})),
-    says: {
-      kind: 'stalled',
-      reason: 'PasswordMissing',
-      message: 'These users have no password: app. Secret login has no password in its key password.',
-      next: 'The operator sets the password within a minute after the Secret has one.',
-      action: `Write a password there: \`kubectl -n prod patch secret login -p '{"stringData":{"password":"PASSWORD"}}'\`.`,
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'PasswordMissing', holds: [] },
+    commands: ['kubectl -n prod patch secret login -p \'{"stringData":{"password":"PASSWORD"}}\''],
   },
   'some members have no TLS yet': {
     given: observed(wanted, inEtcd(all), noted(all)),
-    says: { ...later, message: 'Authentication stays off until all members have client TLS and the current spec.' },
+    says: later,
+    printed: true,
   },
   'authentication is to be off': {
     given: observed(
@@ -156,12 +125,7 @@ table(authentication, {
       inEtcd([...all, { kind: 'Enabled' }]),
       noted(all),
     ),
-    says: {
-      kind: 'act',
-      reason: 'SwitchingAuthentication',
-      message: 'The operator turns authentication off. Every client that can connect then has all rights.',
-      steps: ['ChangeAuth authentication'],
-    },
+    says: { kind: 'act', reason: 'SwitchingAuthentication', steps: ['ChangeAuth authentication'] },
   },
   'everything is as the spec says': {
     given: observed(wanted, https, inEtcd([...all, { kind: 'Enabled' }]), noted([...all, { kind: 'Enabled' }])),

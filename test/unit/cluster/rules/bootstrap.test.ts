@@ -36,16 +36,12 @@ const inMemory = { ...started, storage: { medium: 'Memory', size: '1Gi' } };
 
 const noNode = pending('Unschedulable');
 
-const untilReady = 'The members start together when all are ready. Until then, you can correct everything in the spec.';
-
 table(bootstrap, {
   'the operator creates PVCs and Pods with the recorded names': {
     given: observed(beingBorn()),
     says: {
       kind: 'act',
       reason: 'CreatingMembers',
-      message: 'The operator creates PVCs and Pods of the first members: shop-aaaaa, shop-bbbbb and shop-ccccc.',
-      next: 'The members start together when all are ready.',
       steps: [
         'CreateClaim shop-aaaaa',
         'ApplyService shop-aaaaa',
@@ -64,8 +60,6 @@ table(bootstrap, {
     says: {
       kind: 'act',
       reason: 'CreatingMembers',
-      message: 'The operator creates PVCs and Pods of the first members: shop-bbbbb.',
-      next: 'The members start together when all are ready.',
       steps: ['CreateClaim shop-bbbbb', 'ApplyService shop-bbbbb', 'CreatePod shop-bbbbb'],
     },
   },
@@ -77,27 +71,17 @@ table(bootstrap, {
         member('c', pending('Unschedulable: 0/3 nodes are available')),
       ),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForMembers',
-      message:
-        '2 of 3 first members are ready to start. Waiting for shop-ccccc (Unschedulable: 0/3 nodes are available).',
-      next: untilReady,
-      holds: rulesWithout(['running members']),
-    },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    names: ['shop-ccccc'],
+    mentions: ['Unschedulable'],
   },
   'a cluster of five possibly starts without the member that finds no node': {
     given: observed(
       beingBorn(member('a', held()), member('b', held()), member('c', pod({ unschedulableSince: now }), noNode)),
       withStatus({ bootstrap: { ...started, size: 5 } }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForMembers',
-      message: '2 of 3 first members are ready to start. Waiting for shop-ccccc (Unschedulable).',
-      next: 'The cluster starts without members that find no node within 30 s, if at least 3 members are ready. Until then, you can correct everything in the spec.',
-      holds: rulesWithout(['running members']),
-    },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    printed: true,
   },
   'the scheduler does not say that the PVC has no StorageClass': {
     given: observed(
@@ -107,31 +91,19 @@ table(bootstrap, {
         member('c', pending('Unschedulable: pod has unbound immediate PersistentVolumeClaims')),
       ),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForMembers',
-      message:
-        '2 of 3 first members are ready to start. Waiting for shop-ccccc (its PVC has no StorageClass: set `storage.storageClassName`, or make a StorageClass the default).',
-      next: untilReady,
-      holds: rulesWithout(['running members']),
-    },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    mentions: ['storage.storageClassName'],
   },
   'no member starts while another one has no Service': {
     given: observed(beingBorn(member('a', held()), member('b', held()), member('c', held(), noService()))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForMembers',
-      message: '2 of 3 first members are ready to start. Waiting for shop-ccccc (its Service does not exist).',
-      next: untilReady,
-      holds: rulesWithout(['running members']),
-    },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    printed: true,
   },
   'all members are ready: the operator notes their PVCs and writes all tickets': {
     given: observed(beingBorn(member('a', held()), member('b', held()), member('c', held()))),
     says: {
       kind: 'act',
       reason: 'StartingMembers',
-      message: 'All first members are ready. The operator starts shop-aaaaa, shop-bbbbb and shop-ccccc.',
       steps: [
         'RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc',
         'Latch shop-aaaaa',
@@ -157,7 +129,6 @@ table(bootstrap, {
     says: {
       kind: 'act',
       reason: 'StartingMembers',
-      message: 'All first members are ready. The operator starts shop-aaaaa, shop-bbbbb and shop-ccccc.',
       steps: [
         'RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc',
         'WriteTicket shop-bbbbb',
@@ -178,7 +149,6 @@ table(bootstrap, {
     says: {
       kind: 'wait',
       reason: 'WaitingForStart',
-      message: 'The first members are starting. Waiting for shop-aaaaa, shop-bbbbb and shop-ccccc.',
       holds: [
         'quorum',
         'recover-quorum',
@@ -192,6 +162,7 @@ table(bootstrap, {
         'authentication',
       ],
     },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'a member lost its disk after its ticket was written: the user must create the cluster again': {
     given: observed(
@@ -201,21 +172,15 @@ table(bootstrap, {
         member('c', noClaim(), noPod(), ticket('new')),
       ),
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'BootstrapInterrupted',
-      message: 'The new cluster cannot start: shop-ccccc lost the disk. No client has written data yet.',
-      action:
-        'Run `kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb`, and create the cluster again.',
-      holds: all,
-    },
+    says: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: all },
+    names: ['shop-ccccc'],
+    commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb'],
   },
   'a first member without a ticket joins the others, which already run': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', listedAs('voter'), held()))),
     says: {
       kind: 'act',
       reason: 'StartingMembers',
-      message: 'The operator starts shop-ccccc. The other members already run.',
       steps: ['Latch shop-ccccc', 'WriteTicket shop-ccccc', 'TouchPod shop-ccccc'],
     },
   },
@@ -233,8 +198,6 @@ table(bootstrap, {
     says: {
       kind: 'act',
       reason: 'CreatingMembers',
-      message: 'The operator creates PVCs and Pods of the first members: shop-aaaaa, shop-bbbbb and shop-ccccc.',
-      next: 'The members start together when all are ready.',
       steps: [
         'ApplyService shop-aaaaa',
         'CreatePod shop-aaaaa',

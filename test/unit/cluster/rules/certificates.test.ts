@@ -31,17 +31,13 @@ const byCertManager = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertMana
 const secure = (m: Member): Member => latch({ peerTLS: 'On', clientTLS: 'Require' })(noPod()(m));
 const lost = members(member('a', voter()), member('b', voter()), member('c', voter(), secure));
 
-const says = {
-  kind: 'wait',
-  reason: 'WaitingForCertificates',
-  message: 'The certificates of the cluster do not exist yet.',
-} as const;
+const says = { kind: 'wait', reason: 'WaitingForCertificates' } as const;
 const ofNewPods = ['first-members', 'bootstrap', 'scale', 'rollout'];
 
 table(certificates, {
   'a cluster without TLS needs none': { given: observed() },
   'they exist': { given: observed(withSpec({ tls }), issued) },
-  'a new cluster': { given: observed(withSpec({ tls }), unborn), says: { ...says, holds: ofNewPods } },
+  'a new cluster': { given: observed(withSpec({ tls }), unborn), says: { ...says, holds: ofNewPods }, printed: true },
   'a running cluster without TLS until now: repairs continue': {
     given: observed(withSpec({ tls })),
     says: { ...says, holds: [] },
@@ -57,14 +53,7 @@ table(certificates, {
       unborn,
       withProblem((o) => o),
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'WrongSecret',
-      message: problem,
-      next: 'The operator looks at the Secret again every 10 s.',
-      action: 'Correct or delete the Secret, as the message says.',
-      holds: ofNewPods,
-    },
+    says: { kind: 'stalled', reason: 'WrongSecret', holds: ofNewPods },
   },
   'cert-manager has not written its Secret yet': {
     given: observed(
@@ -72,13 +61,8 @@ table(certificates, {
       unborn,
       withProblem((o) => o),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForCertificates',
-      message: problem,
-      next: 'cert-manager writes this Secret. If this takes longer than a minute, look at its Certificate.',
-      holds: ofNewPods,
-    },
+    says: { kind: 'wait', reason: 'WaitingForCertificates', holds: ofNewPods },
+    printed: true,
   },
   'a hibernated cluster needs no Pods': { given: observed(withSpec({ tls, size: 0 })) },
 });

@@ -47,44 +47,31 @@ const apart = { activePeers: ['a1', 'b1'] };
 const large = { dbSize: 101 * mebi };
 const [largeA, largeB, largeC] = [well('a', large), well('b', large), corrupt('c', large)];
 
-const removed = (short: string, left: number, why = 'most voters have other data') =>
+const removed = (short: string) =>
   ({
     kind: 'act',
     reason: 'RemovingVoter',
-    message: `The operator removes shop-${short.repeat(5)}, because ${why}. ${String(left)} voters remain.`,
-    next: `The PVC shop-${short.repeat(5)} stays.`,
     steps: [`Latch shop-${short.repeat(5)}`, `SetRole shop-${short.repeat(5)}`, `RemoveVoter shop-${short.repeat(5)}`],
   }) as const;
 
-const waits = (next: string) =>
-  ({
-    kind: 'wait',
-    reason: 'WaitingForReplacement',
-    message: 'shop-ccccc must be replaced, because most voters have other data.',
-    next,
-    holds: [],
-  }) as const;
+const waits = { kind: 'wait', reason: 'WaitingForReplacement', holds: [] } as const;
 
 describe('the member leaves', () => {
   table(departures, {
     'when its successor is ready': {
       given: observed(members(a, b, c), differ),
-      says: waits('shop-ccccc leaves when the new member is ready.'),
+      says: waits,
+      printed: true,
     },
-    'then at once': { given: observed(members(a, b, c, ready), differ, ledBy('a')), says: removed('c', 2) },
+    'then at once': { given: observed(members(a, b, c, ready), differ, ledBy('a')), says: removed('c') },
     'without its successor while an alarm stops all writes': {
       given: observed(members(well('a', { alarms: [{ type: 'CORRUPT' }] }), b, c), differ, ledBy('a')),
-      says: removed('c', 2),
+      says: removed('c'),
     },
     'a look after leadership has moved': {
       given: observed(members(a, b, c, ready), differ),
-      says: {
-        kind: 'wait',
-        reason: 'WaitingForLeader',
-        message: 'shop-aaaaa has just become the leader.',
-        next: 'shop-ccccc must leave, because most voters have other data. The operator removes it when the others have seen that.',
-        holds: [],
-      },
+      says: { kind: 'wait', reason: 'WaitingForLeader', holds: [] },
+      names: ['shop-aaaaa', 'shop-ccccc'],
     },
     'not while another voter is not healthy': {
       given: observed(
@@ -93,21 +80,17 @@ describe('the member leaves', () => {
         compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
-      says: {
-        kind: 'wait',
-        reason: 'WaitingForVoters',
-        message: 'The cluster still needs shop-ccccc, because shop-eeeee is not healthy: no leader.',
-        next: 'shop-ccccc must leave, because most voters have other data. The operator removes it when the others are healthy.',
-        holds: [],
-      },
+      says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+      names: ['shop-ccccc', 'shop-eeeee'],
     },
     'though its successor finds no node as long as it runs': {
       given: observed(members(a, b, c, member('z', pod({ unschedulableSince: 0 }))), differ, ledBy('a')),
-      says: removed('c', 2),
+      says: removed('c'),
     },
     'with a large database: when its successor is a voter': {
       given: observed(members(largeA, largeB, largeC, ready), differ, ledBy('a')),
-      says: waits('shop-ccccc leaves when the new member is a voter.'),
+      says: waits,
+      printed: true,
     },
     'then with a large database too': {
       given: observed(
@@ -115,7 +98,7 @@ describe('the member leaves', () => {
         compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
-      says: removed('c', 3),
+      says: removed('c'),
     },
     'with a large database, while the cluster grows: when three others vote': {
       given: observed(
@@ -124,7 +107,7 @@ describe('the member leaves', () => {
         compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
         ledBy('a'),
       ),
-      says: removed('c', 3),
+      says: removed('c'),
     },
     'also with a large database, if etcd does not start there: no successor could join beside it': {
       given: observed(
@@ -132,7 +115,8 @@ describe('the member leaves', () => {
         compared({ a: 'x', b: 'x' }),
         ledBy('a'),
       ),
-      says: { ...removed('c', 2), steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
+      says: { ...removed('c'), steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
+      printed: true,
     },
     'after a learner that has possibly copied its data': {
       given: observed(members(a, b, c, member('d', learner())), differ, ledBy('a')),
@@ -165,7 +149,7 @@ describe('the member leaves', () => {
         replacing('b'),
         ledBy('a'),
       ),
-      says: removed('b', 2, 'EtcdOperation now says that its data is wrong'),
+      says: removed('b'),
     },
   });
 });
@@ -176,12 +160,7 @@ describe('leadership moves', () => {
   table(leadership, {
     'away from wrong data': {
       given: observed(ledWrongly, differ),
-      says: {
-        kind: 'act',
-        reason: 'MovingLeader',
-        message: 'The operator moves leadership from shop-ccccc to shop-aaaaa, because most voters have other data.',
-        steps: ['MoveLeader shop-aaaaa'],
-      },
+      says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-aaaaa'] },
     },
     'after a learner has left that copies this data': {
       given: observed(members(well('a', c1), well('b', c1), corrupt('c', c1), member('d', learner())), differ),
@@ -190,12 +169,7 @@ describe('leadership moves', () => {
 });
 
 describe('a new member joins', () => {
-  const adding = {
-    kind: 'act',
-    reason: 'AddingLearner',
-    message: 'The operator adds shop-zzzzz to etcd, as a learner without a vote.',
-    steps: ['AddLearner shop-zzzzz'],
-  } as const;
+  const adding = { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-zzzzz'] } as const;
   table(scale, {
     'only after the member with wrong data has left': { given: observed(members(a, b, c, ready), differ, ledBy('a')) },
     'before that with a large database, from a leader with the right data': {
@@ -227,7 +201,6 @@ describe('a learner', () => {
   const leaves = {
     kind: 'act',
     reason: 'RemovingLearner',
-    message: 'The operator removes the learner shop-ddddd, because it has possibly copied wrong data.',
     steps: ['Latch shop-ddddd', 'RemoveLearner shop-ddddd'],
   } as const;
   const d = member('d', learner(), ticket('voided'));
@@ -235,12 +208,7 @@ describe('a learner', () => {
     'leaves if it has possibly copied wrong data': { given: observed(members(a, b, c, d), differ), says: leaves },
     'of a large database stays, if the leader has the right data': {
       given: observed(members(largeA, largeB, largeC, d), differ, seenBefore('d', 0)),
-      says: {
-        kind: 'act',
-        reason: 'PromotingLearner',
-        message: 'The operator makes shop-ddddd a voter. The cluster then has 4 voters.',
-        steps: ['Promote shop-ddddd'],
-      },
+      says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
     },
   });
 });
@@ -249,22 +217,12 @@ describe('an EtcdOperation asks for another member', () => {
   table(departures, {
     'a healthy one stays until its successor is a voter': {
       given: observed(members(a, b, well('c'), ready), replacing('c')),
-      says: {
-        kind: 'wait',
-        reason: 'WaitingForReplacement',
-        message: 'shop-ccccc must be replaced, because EtcdOperation now asks for that.',
-        next: 'shop-ccccc stays a member until the replacement is a voter.',
-        holds: [],
-      },
+      says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+      printed: true,
     },
     'one that is down leaves when its successor is ready': {
       given: observed(members(a, b, member('c', voter(), down()), ready), replacing('c')),
-      says: {
-        kind: 'act',
-        reason: 'RemovingVoter',
-        message: 'The operator removes shop-ccccc, because EtcdOperation now asks for that. 2 voters remain.',
-        steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'],
-      },
+      says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
     },
   });
 });

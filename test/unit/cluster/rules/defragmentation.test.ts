@@ -34,37 +34,22 @@ const wasteful = [filled(0.85, 0.3), old];
 const closed = withSpec({ maintenance: { windows: [{ schedule: '0 12 * * *', duration: '1h' }] } });
 const version = (is: string): MemberModifier => latched({ version: is });
 const defragmented = (ms: number) => latched({ defragmented: new Date(now - ms).toISOString() });
-const asks = 'EtcdOperation now asks for a defragmentation.';
 
 table(defragmentation, {
   'all databases have room': { given: observed() },
   'members that can restart are left to the rule `rollout`': { given: observed(three(...wasteful)) },
   '3.4 cannot defragment at its start, so its members do that while they run': {
     given: observed(withSpec({ version: '3.4.31' }), three(...wasteful, version('3.4.31'))),
-    says: {
-      kind: 'act',
-      reason: 'Defragmenting',
-      message: 'A database has much unused space. The operator defragments shop-bbbbb.',
-      steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
+    printed: true,
   },
   'a restart would lose data in memory': {
     given: observed(withSpec({ storage: { medium: 'Memory' } }), three(...wasteful, inMemory())),
-    says: {
-      kind: 'act',
-      reason: 'Defragmenting',
-      message: 'A database has much unused space. The operator defragments shop-bbbbb.',
-      steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an only member is defragmented when it is nearly full': {
     given: observed(members(member('a', voter(), ...wasteful))),
-    says: {
-      kind: 'act',
-      reason: 'Defragmenting',
-      message: 'A database has much unused space. The operator defragments shop-aaaaa.',
-      steps: ['Defragment shop-aaaaa', 'Latch shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-aaaaa', 'Latch shop-aaaaa'] },
   },
   'an only member is not silent for half an empty file': {
     given: observed(members(member('a', voter(), filled(0.5, 0.1), old))),
@@ -80,12 +65,8 @@ table(defragmentation, {
 
   'an EtcdOperation asks for all members, also where little comes back': {
     given: observed(three(), asking({ type: 'Defragment' })),
-    says: {
-      kind: 'act',
-      reason: 'Defragmenting',
-      message: `${asks} The operator defragments shop-bbbbb.`,
-      steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
+    printed: true,
   },
   'the leader comes last': {
     given: observed(
@@ -96,20 +77,13 @@ table(defragmentation, {
       ),
       asking({ type: 'Defragment' }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'MovingLeader',
-      message:
-        'The operator moves leadership from shop-aaaaa to shop-bbbbb before shop-aaaaa defragments its database.',
-      steps: ['MoveLeader shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'an EtcdOperation asks for one member, and gives old values up': {
     given: observed(three(filled(0.5, 0.5)), asking({ type: 'Defragment', member: 'shop-ccccc', compact: true })),
     says: {
       kind: 'act',
       reason: 'Defragmenting',
-      message: `${asks} The operator defragments shop-ccccc.`,
       steps: ['Compact shop-ccccc', 'Defragment shop-ccccc', 'Latch shop-ccccc'],
     },
   },
@@ -121,53 +95,29 @@ table(defragmentation, {
   },
   'an EtcdOperation waits for a maintenance window': {
     given: observed(closed, three(), asking({ type: 'Defragment' })),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForWindow',
-      message: asks,
-      next: 'The next maintenance window opens at 2026-01-01T12:00:00Z.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForWindow', holds: [] },
+    mentions: ['2026-01-01T12:00:00Z'],
+    waitsMs: 43_200_000,
   },
   'an EtcdOperation ignores maintenance windows': {
     given: observed(closed, three(), asking({ type: 'Defragment', ignoreWindow: true })),
-    says: {
-      kind: 'act',
-      reason: 'Defragmenting',
-      message: `${asks} The operator defragments shop-bbbbb.`,
-      steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
 
   'the data itself fills most of the quota': {
     given: observed(three(filled(0.85, 0.82))),
-    says: {
-      kind: 'wait',
-      reason: 'AlmostFull',
-      message: 'The data fills most of the database quota. When it is full, etcd accepts no writes.',
-      action: 'Delete keys, or set `spec.storage.size` to 12Gi.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'AlmostFull', holds: [] },
+    mentions: ['12Gi'],
   },
   'the data fills most of a quota in the spec': {
     given: observed(quotaGiven, three(filled(0.85, 0.82))),
-    says: {
-      kind: 'wait',
-      reason: 'AlmostFull',
-      message: 'The data fills most of the database quota. When it is full, etcd accepts no writes.',
-      action: 'Delete keys, or set `spec.etcd.backendQuota` to 5Gi and `spec.storage.size` to 12Gi.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'AlmostFull', holds: [] },
+    printed: true,
   },
   'the size that is needed never falls while the data needs one': {
     given: observed(withStatus({ neededStorageSize: '16Gi' }), three(filled(0.85, 0.72))),
-    says: {
-      kind: 'wait',
-      reason: 'AlmostFull',
-      message: 'The data fills most of the database quota. When it is full, etcd accepts no writes.',
-      action: 'Delete keys, or set `spec.storage.size` to 16Gi.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'AlmostFull', holds: [] },
+    mentions: ['16Gi'],
   },
   'the spec asks for enough already': {
     given: observed(withSpec({ storage: { size: '12Gi' } }), three(filled(0.85, 0.82))),
@@ -182,16 +132,11 @@ describe('a restart gives space back', () => {
     expect(said(rollout, o)).toEqual({
       kind: 'act',
       reason: 'RestartingMember',
-      message: 'The operator restarts shop-bbbbb (1 of 3) to defragment its database.',
       steps: ['EvictPod shop-bbbbb'],
     });
     const verdicts = conditions(o, plan(o)).filter(({ type }) => type === 'UpToDate');
-    expect(verdicts).toMatchObject([
-      {
-        status: 'False',
-        message: 'With a restart, shop-aaaaa, shop-bbbbb and shop-ccccc can give unused space back to the disk.',
-      },
-    ]);
+    expect(verdicts).toMatchObject([{ status: 'False' }]);
+    expect([rollout.decide(o)?.message, verdicts[0]?.message]).toMatchSnapshot();
   });
 
   test.each<[string, boolean, readonly Modifier[]]>([

@@ -17,8 +17,6 @@ table(defragmenting, {
     says: {
       kind: 'wait',
       reason: 'Defragmenting',
-      message: 'shop-ccccc gives unused space back to the disk, and answers no client meanwhile.',
-      next: 'This takes up to 20 s for each GB of data. No member joins, leaves or restarts before.',
       holds: [
         'space',
         'membership',
@@ -31,6 +29,7 @@ table(defragmenting, {
         'defragmentation',
       ],
     },
+    names: ['shop-ccccc'],
   },
 });
 

@@ -50,8 +50,6 @@ describe('deletion', () => {
       says: {
         kind: 'act',
         reason: 'DeletingPVCs',
-        message:
-          'The cluster is being deleted with whenDeleted: Delete. The operator deletes PVCs and their data: shop-aaaaa, shop-bbbbb and shop-ccccc.',
         steps: ['DeleteClaim shop-aaaaa', 'DeleteClaim shop-bbbbb', 'DeleteClaim shop-ccccc'],
       },
     },
@@ -65,23 +63,12 @@ describe('deletion', () => {
           member('r', latched({ removed: 'Corrupt' }), noPod()),
         ),
       ),
-      says: {
-        kind: 'act',
-        reason: 'FinishingDeletion',
-        message:
-          'The operator removes its finalizer from the deleted cluster. These PVCs stay: shop-qqqqq and shop-rrrrr. These PVCs are being deleted: shop-aaaaa.',
-        steps: released,
-      },
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      printed: true,
     },
     'a PVC that was being restored is deleted as well': {
       given: observed(deletes, deleting(ours), members(), (o) => ({ ...o, successor: member('s', noPod()) })),
-      says: {
-        kind: 'act',
-        reason: 'DeletingPVCs',
-        message:
-          'The cluster is being deleted with whenDeleted: Delete. The operator deletes PVCs and their data: shop-sssss.',
-        steps: ['DeleteClaim shop-sssss'],
-      },
+      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-sssss'] },
     },
     'the PVC of a removed member is deleted as well': {
       given: observed(
@@ -93,137 +80,67 @@ describe('deletion', () => {
           member('r', noPod()),
         ),
       ),
-      says: {
-        kind: 'act',
-        reason: 'DeletingPVCs',
-        message:
-          'The cluster is being deleted with whenDeleted: Delete. The operator deletes PVCs and their data: shop-qqqqq and shop-rrrrr.',
-        steps: ['DeleteClaim shop-qqqqq', 'DeleteClaim shop-rrrrr'],
-      },
+      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-qqqqq', 'DeleteClaim shop-rrrrr'] },
     },
     'one PVC is left': {
       given: observed(deletes, deleting(ours), members(member('a', deletedClaim()), member('b'))),
-      says: {
-        kind: 'act',
-        reason: 'DeletingPVCs',
-        message:
-          'The cluster is being deleted with whenDeleted: Delete. The operator deletes PVCs and their data: shop-bbbbb.',
-        steps: ['DeleteClaim shop-bbbbb'],
-      },
+      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-bbbbb'] },
     },
     'all PVCs are being deleted: the finalizer is removed': {
       given: observed(deletes, deleting(ours), allDeleted),
-      says: {
-        kind: 'act',
-        reason: 'FinishingDeletion',
-        message:
-          'The operator removes its finalizer from the deleted cluster. These PVCs are being deleted: shop-aaaaa and shop-bbbbb.',
-        steps: released,
-      },
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      names: ['shop-aaaaa', 'shop-bbbbb'],
     },
     'there is no PVC: the finalizer is removed': {
       given: observed(deletes, deleting(ours), members()),
-      says: {
-        kind: 'act',
-        reason: 'FinishingDeletion',
-        message: 'The operator removes its finalizer from the deleted cluster. No PVC is left.',
-        steps: released,
-      },
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      printed: true,
     },
     'whenDeleted was set to Retain during the deletion: the PVCs stay': {
       given: observed(whenDeleted('Retain'), deleting(ours)),
-      says: {
-        kind: 'act',
-        reason: 'FinishingDeletion',
-        message:
-          'The operator removes its finalizer from the deleted cluster. These PVCs stay: shop-aaaaa, shop-bbbbb and shop-ccccc.',
-        steps: released,
-      },
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'whenDeleted was set to Retain too late for these PVCs': {
       given: observed(whenDeleted('Retain'), deleting(ours), allDeleted),
-      says: {
-        kind: 'act',
-        reason: 'FinishingDeletion',
-        message:
-          'The operator removes its finalizer from the deleted cluster. These PVCs are being deleted: shop-aaaaa and shop-bbbbb.',
-        steps: released,
-      },
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
     },
     'cascade=orphan: the PVCs stay, whatever the spec says': {
       given: observed(deletes, deleting('orphan', ours)),
-      says: {
-        kind: 'act',
-        reason: 'FinishingDeletion',
-        message:
-          'The operator removes its finalizer from the deleted cluster. Its Pods and PVCs stay (cascade=orphan).',
-        steps: released,
-      },
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      printed: true,
     },
     'cascade=orphan, seen only by Services without an owner': {
       given: observed(deletes, deleting(ours), withoutOwner),
-      says: {
-        kind: 'act',
-        reason: 'FinishingDeletion',
-        message:
-          'The operator removes its finalizer from the deleted cluster. Its Pods and PVCs stay (cascade=orphan).',
-        steps: released,
-      },
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
     },
     'cascade=orphan, seen only by Pods without an owner': {
       given: observed(deletes, deleting(ours), podsWithoutOwner, (o) => ({ ...o, services: [] })),
-      says: {
-        kind: 'act',
-        reason: 'FinishingDeletion',
-        message:
-          'The operator removes its finalizer from the deleted cluster. Its Pods and PVCs stay (cascade=orphan).',
-        steps: released,
-      },
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
     },
     'whenDeleted was set to Delete too late: the PVCs stay': {
       given: observed(deletes, deleting('foregroundDeletion')),
-      says: {
-        kind: 'wait',
-        reason: 'Deleting',
-        message:
-          'The cluster is being deleted, with its Pods and Services. These PVCs stay: shop-aaaaa, shop-bbbbb and shop-ccccc.',
-        next: 'Kubernetes deletes the Pods and Services first.',
-        action:
-          'whenDeleted: Delete was set too late. To delete the data, run `kubectl -n prod delete pvc shop-aaaaa shop-bbbbb shop-ccccc`.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+      commands: ['kubectl -n prod delete pvc shop-aaaaa shop-bbbbb shop-ccccc'],
     },
     'whenDeleted is Retain: Kubernetes deletes the cluster': {
       given: observed(deleting('foregroundDeletion')),
-      says: {
-        kind: 'wait',
-        reason: 'Deleting',
-        message:
-          'The cluster is being deleted, with its Pods and Services. These PVCs stay: shop-aaaaa, shop-bbbbb and shop-ccccc.',
-        next: 'Kubernetes deletes the Pods and Services first.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      commands: [],
+      printed: true,
     },
     'the finalizer of another tool keeps the cluster': {
       given: observed(deletes, deleting('example.com/theirs'), allDeleted),
-      says: {
-        kind: 'wait',
-        reason: 'Deleting',
-        message:
-          'The cluster is being deleted, with its Pods and Services. These PVCs are being deleted: shop-aaaaa and shop-bbbbb.',
-        next: 'The cluster stays until another tool removes the finalizer example.com/theirs.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      commands: [],
+      printed: true,
     },
     'cascade=orphan without our finalizer': {
       given: observed(deletes, deleting('orphan'), members(member('a', voter()))),
-      says: {
-        kind: 'wait',
-        reason: 'Deleting',
-        message: 'The cluster is being deleted with cascade=orphan: its Pods and PVCs stay.',
-        next: 'Kubernetes first removes the cluster as the owner of its objects.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      commands: [],
+      printed: true,
     },
     'a Pod on a dead node keeps the cluster': {
       given: observed(
@@ -231,15 +148,10 @@ describe('deletion', () => {
         members(member('a', voter(), pod({ deleting: true }))),
         nodeIs('a', { ready: false }),
       ),
-      says: {
-        kind: 'wait',
-        reason: 'Deleting',
-        message: 'The cluster is being deleted, with its Pods and Services. These PVCs stay: shop-aaaaa.',
-        next: 'Pods stay until node node-a answers again: their processes could still run.',
-        action:
-          'Only if the machine is switched off for good, run `kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      names: ['shop-aaaaa'],
+      mentions: ['node-a'],
+      commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
     },
   });
 

@@ -25,20 +25,14 @@ const meshed = (...all: readonly string[]) =>
 table(departures, {
   'a voter whose PVC is being deleted stays until its replacement is a voter': {
     given: observed(members(a, b, goingVoter('c'), member('d', held()))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForReplacement',
-      message: 'shop-ccccc must be replaced, because its PVC is being deleted.',
-      next: 'shop-ccccc stays a member until the replacement is a voter.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    names: ['shop-ccccc'],
   },
   'a voter whose PVC has lost its volume leaves in the same way': {
     given: observed(members(...meshed('a', 'b', 'd'), member('c', voter(), claim({ phase: 'Lost' })))),
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because its PVC has lost its volume. 3 voters remain.',
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
     },
   },
@@ -47,7 +41,6 @@ table(departures, {
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because its PVC is being deleted. 3 voters remain.',
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
     },
   },
@@ -60,13 +53,8 @@ table(departures, {
         member('d', voter(), connectedTo('a')),
       ),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForConnections',
-      message: 'Without shop-aaaaa, shop-ddddd would have no connection to a quorum.',
-      next: 'shop-aaaaa must leave, because its PVC is being deleted. The operator removes it when the others are connected.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
+    names: ['shop-aaaaa', 'shop-ddddd'],
   },
   'a voter that reads through the leader is connected to it': {
     given: observed(
@@ -80,19 +68,13 @@ table(departures, {
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because its PVC is being deleted. 3 voters remain.',
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
     },
   },
   'a voter that must leave stays while another one is down': {
     given: observed(members(...meshed('a', 'b'), downVoter('d'), goingVoter('c'))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForVoters',
-      message: 'Quorum still needs shop-ccccc, because shop-ddddd is not healthy: etcd ended with code 1 (Error).',
-      next: 'shop-ccccc must leave, because its PVC is being deleted. The operator removes it when more voters are healthy.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-ccccc', 'shop-ddddd'],
   },
 
   'the follower whose PVC is being deleted leaves, and the leader stays': {
@@ -100,18 +82,12 @@ table(departures, {
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message: 'The operator removes shop-bbbbb, because its PVC is being deleted. 1 voter remains.',
       steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
     },
   },
   'a leader that must leave hands over first': {
     given: observed(members(...meshed('b', 'c', 'd'), goingVoter('a', connectedTo('b')))),
-    says: {
-      kind: 'act',
-      reason: 'MovingLeader',
-      message: 'The operator moves leadership from shop-aaaaa to shop-bbbbb before shop-aaaaa is removed.',
-      steps: ['MoveLeader shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'a voter that is behind does not become the leader': {
     given: observed(
@@ -122,19 +98,13 @@ table(departures, {
         goingVoter('a'),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'MovingLeader',
-      message: 'The operator moves leadership from shop-aaaaa to shop-ccccc before shop-aaaaa is removed.',
-      steps: ['MoveLeader shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] },
   },
   'after three failed transfers the leader leaves without one': {
     given: observed(members(...meshed('b', 'c', 'd'), goingVoter('a')), movedAway('a', 3)),
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message: 'The operator removes shop-aaaaa, because its PVC is being deleted. 3 voters remain.',
       steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', 'RemoveVoter shop-aaaaa'],
     },
   },
@@ -143,7 +113,6 @@ table(departures, {
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message: 'The operator removes shop-bbbbb, because the wanted size is 1. 2 voters remain.',
       steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
     },
   },
@@ -152,18 +121,12 @@ table(departures, {
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message: 'The operator removes shop-bbbbb, because the wanted size is 1. 1 voter remains.',
       steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
     },
   },
   'a voter that is down leaves first': {
     given: observed(withSpec({ size: 3 }), members(...meshed('a', 'b', 'c', 'd'), downVoter('e'))),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-eeeee, because the wanted size is 3. 4 voters remain.',
-      steps: ['Latch shop-eeeee', 'RemoveVoter shop-eeeee'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-eeeee', 'RemoveVoter shop-eeeee'] },
   },
   'a voter leaves the zone with the most voters': {
     given: observed(
@@ -177,30 +140,19 @@ table(departures, {
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because the wanted size is 3. 4 voters remain.',
       steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
     },
   },
   'the note about a removal is deleted when the removal is no longer needed': {
     given: observed(members(a, b, member('c', voter(), latched({ removed: 'Scaled' })))),
-    says: {
-      kind: 'act',
-      reason: 'KeepingMembers',
-      message: 'The operator keeps shop-ccccc, because the reason for the removal has ended.',
-      steps: ['Latch shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'KeepingMembers', steps: ['Latch shop-ccccc'] },
   },
   'a voter that was chosen before is chosen again': {
     given: observed(
       withSpec({ size: 1 }),
       members(...meshed('a', 'b'), member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }))),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because the wanted size is 1. 2 voters remain.',
-      steps: ['SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['SetRole shop-ccccc', 'RemoveVoter shop-ccccc'] },
   },
   'a voter that has the label of a learner already is not labeled again': {
     given: observed(
@@ -210,22 +162,12 @@ table(departures, {
         member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }), pod({ role: 'learner' })),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because the wanted size is 1. 2 voters remain.',
-      steps: ['RemoveVoter shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
   'the only voter on a cordoned node stays until its replacement is a voter': {
     given: observed(withSpec({ size: 1 }), members(member('a', voter())), nodeIs('a', { cordoned: true })),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForReplacement',
-      message: 'shop-aaaaa must be replaced, because its node node-a is cordoned, and it is the only voter.',
-      next: 'shop-aaaaa stays a member until the replacement is a voter.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    printed: true,
   },
   'the only voter on a cordoned node leaves when its replacement is a voter': {
     given: observed(
@@ -236,10 +178,9 @@ table(departures, {
     says: {
       kind: 'act',
       reason: 'RemovingVoter',
-      message:
-        'The operator removes shop-aaaaa, because its node node-a is cordoned, and it is the only voter. 1 voter remains.',
       steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', 'RemoveVoter shop-aaaaa'],
     },
+    mentions: ['node-a'],
   },
   'the replacement becomes the leader, though it must change its version too': {
     given: observed(
@@ -248,12 +189,7 @@ table(departures, {
       nodeIs('a', { cordoned: true }),
       imagesSeen,
     ),
-    says: {
-      kind: 'act',
-      reason: 'MovingLeader',
-      message: 'The operator moves leadership from shop-aaaaa to shop-bbbbb before shop-aaaaa is removed.',
-      steps: ['MoveLeader shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'one of three voters on a cordoned node stays': { given: observed(nodeIs('c', { cordoned: true })) },
 });

@@ -37,36 +37,20 @@ table(departures, {
 
   'a lost voter stays a member until its replacement is ready': {
     given: observed(members(a, b, lostVoter('c'), member('d', pending('Unschedulable: no node')))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForReplacement',
-      message:
-        'shop-ccccc must be replaced, because its PVC is deleted. shop-ddddd is not ready: Unschedulable: no node.',
-      next: 'The operator removes shop-ccccc when the replacement is ready.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    names: ['shop-ccccc', 'shop-ddddd'],
   },
   'a lost voter leaves when its replacement is ready': {
     given: observed(members(a, b, lostVoter('c'), member('d', held()))),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because its PVC is deleted. 2 voters remain.',
-      steps: ['RemoveVoter shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
   'a lost voter that possibly still runs stays while quorum needs it': {
     given: observed(
       members(member('a', voter(), connectedTo('c')), downVoter('b'), lostVoter('c'), member('d', held())),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForVoters',
-      message:
-        'Quorum possibly still needs shop-ccccc, because shop-bbbbb is not healthy: etcd ended with code 1 (Error).',
-      next: 'shop-ccccc must leave, because its PVC is deleted. The operator removes it when enough other voters are healthy.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    mentions: ['etcd ended with code 1'],
   },
   'a voter on a dead node does not count for quorum, though another voter reports it as connected': {
     given: observed(
@@ -78,14 +62,8 @@ table(departures, {
       ),
       nodeIs('b', { ready: false }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForVoters',
-      message:
-        'Quorum possibly still needs shop-ccccc, because shop-bbbbb is not healthy: no answer within 3 s (its node node-b is not ready).',
-      next: 'shop-ccccc must leave, because its PVC is deleted. The operator removes it when enough other voters are healthy.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    printed: true,
   },
   'a voter that only the operator cannot reach counts for quorum': {
     given: observed(
@@ -96,24 +74,14 @@ table(departures, {
         member('d', held()),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because its PVC is deleted. 2 voters remain.',
-      steps: ['RemoveVoter shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
   'a voter whose PVC is only missing in a list stays': {
     given: observed(members(a, b, member('c', voter(), noPod(), noClaim()), member('d', held()))),
   },
   'a dead voter leaves, and the reason is noted on its PVC first': {
     given: observed(members(a, b, downVoter('c'), member('d', held())), downFor('c', 5 * minutes)),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because it has been down for longer than 5m. 2 voters remain.',
-      steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
   },
   'a voter that is down for less than replaceAfter stays': {
     given: observed(members(a, b, downVoter('c'), member('d', held())), downFor('c', 5 * minutes - 1)),
@@ -166,12 +134,7 @@ table(departures, {
       withSpec({ size: 5 }),
       members(...meshed('a', 'b', 'c'), lostVoter('d'), lostVoter('e'), member('f', held()), member('g', held())),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-ddddd, because its PVC is deleted. 4 voters remain.',
-      steps: ['RemoveVoter shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ddddd'] },
   },
   'with one replacement ready the second lost voter stays': {
     given: observed(
@@ -184,20 +147,10 @@ table(departures, {
       withSpec({ size: 5 }),
       members(...meshed('a', 'b', 'c').map(old), lostVoter('e'), member('f', held()), member('g', pending('no node'))),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-eeeee, because its PVC is deleted. 3 voters remain.',
-      steps: ['RemoveVoter shop-eeeee'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-eeeee'] },
   },
   'a lost voter leaves first where a learner cannot become a voter because of it': {
     given: observed(withSpec({ size: 5 }), members(a, b, lostVoter('c'), member('d', learner())), seenBefore('d', 0)),
-    says: {
-      kind: 'act',
-      reason: 'RemovingVoter',
-      message: 'The operator removes shop-ccccc, because its PVC is deleted. 2 voters remain.',
-      steps: ['RemoveVoter shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
   },
 });

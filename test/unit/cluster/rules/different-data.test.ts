@@ -26,8 +26,6 @@ const alarmed = running({ alarms: [{ type: 'CORRUPT' }] });
 const apart = running({ activePeers: [] });
 const reporting = withSpec({ integrity: { checkAtBoot: true, onCorruption: 'Report' } });
 const allThatNeedData = rulesWithout(['same data', 'right data']);
-const nothingChanges =
-  'Until you have fixed this, the operator adds, replaces and removes no member, and deletes no PVC.';
 
 table(integrity, {
   'a member with other data than most voters: then the operator replaces it': {
@@ -35,27 +33,18 @@ table(integrity, {
       members(member('a', voter()), member('b', voter()), started('c', noted)),
       compared({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'ReplacingCorrupt',
-      message: 'Clients can use only 2 of 3 members: shop-ccccc has other data than most voters.',
-      next: 'The operator replaces shop-ccccc. The old PVC stays.',
-      holds: rulesWithout(['same data']),
-    },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-ccccc'],
+    mentions: ['2 of 3'],
   },
   'the same while an alarm stops writes': {
     given: observed(
       members(member('a', voter(), alarmed), member('b', voter()), started('c', noted)),
       compared({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'ReplacingCorrupt',
-      message:
-        'etcd refuses writes (alarm CORRUPT). Clients can use only 2 of 3 members: shop-ccccc has other data than most voters.',
-      next: 'The operator replaces shop-ccccc. The old PVC stays.',
-      holds: rulesWithout(['same data']),
-    },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-ccccc'],
+    mentions: ['2 of 3'],
   },
   'with onCorruption: Report, the user must act': {
     given: observed(
@@ -63,15 +52,9 @@ table(integrity, {
       members(member('a', voter()), member('b', voter()), started('c', noted)),
       compared({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'Corrupt',
-      message: 'Clients can use only 2 of 3 members: shop-ccccc has other data than most voters.',
-      next: nothingChanges,
-      action:
-        'Set spec.integrity.onCorruption to Replace, or create an EtcdOperation of type ReplaceMember for shop-ccccc.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'stalled', reason: 'Corrupt', holds: allThatNeedData },
+    names: ['shop-ccccc'],
+    mentions: ['2 of 3', 'spec.integrity.onCorruption'],
   },
   'but not after an EtcdOperation has named that member': {
     given: observed(
@@ -80,55 +63,26 @@ table(integrity, {
       members(member('a', voter()), member('b', voter()), started('c', noted)),
       compared({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'ReplacingCorrupt',
-      message: 'Clients can use only 2 of 3 members: shop-ccccc has other data than most voters.',
-      next: 'The operator replaces shop-ccccc. The old PVC stays.',
-      holds: rulesWithout(['same data']),
-    },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-ccccc'],
   },
   'no majority has the same data: first a false alarm is possible': {
     given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 29_999), differing),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message: 'The operator compares the data of the members.',
-      next: 'This takes about 3 s for each GB of data.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
   },
   'after 30 s the operator notes nothing, and asks': {
     given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 30_000), differing),
-    says: {
-      kind: 'stalled',
-      reason: 'Corrupt',
-      message: 'No majority of the voters has the same data: shop-aaaaa | shop-bbbbb | shop-ccccc.',
-      next: nothingChanges,
-      action:
-        'Find out whose data is right. For each other member, create an EtcdOperation of type ReplaceMember. Or restore a snapshot: type Restore.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'stalled', reason: 'Corrupt', holds: allThatNeedData },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'a person has named a member whose data is wrong': {
     given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 30_000), differing, replacing('b')),
-    says: {
-      kind: 'wait',
-      reason: 'ReplacingCorrupt',
-      message: 'No majority of the voters has the same data: shop-aaaaa | shop-bbbbb | shop-ccccc.',
-      next: 'The operator removes shop-bbbbb. The old PVC stays.',
-      holds: rulesWithout(['same data']),
-    },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'running members whose kept hashes of a compaction differ are compared': {
     given: observed(differing),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message: 'The operator compares the data of the members.',
-      next: 'This takes about 3 s for each GB of data.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
   },
   'nothing is wrong if their data is the same': { given: observed(differing, compared({ a: 'x', b: 'x', c: 'x' }, 0)) },
   'two of five have other data, and each of them is noted': {
@@ -136,13 +90,7 @@ table(integrity, {
       members(...['a', 'b', 'c', 'd', 'e'].map((short) => member(short, voter()))),
       compared({ a: 'y', b: 'x', c: 'x', d: 'z', e: 'x' }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message:
-        'Clients cannot use shop-aaaaa and shop-ddddd: most voters have other data. The operator notes this on the PVC.',
-      steps: ['Latch shop-aaaaa', 'Latch shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-aaaaa', 'Latch shop-ddddd'] },
   },
   'an EtcdOperation that asks for a comparison holds nothing': {
     given: observed(asking({ type: 'CheckIntegrity' })),
@@ -156,12 +104,6 @@ table(integrity, {
       ),
       compared({ a: 'x', b: 'x' }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message:
-        'etcd has found different data, and shop-ccccc is down. The operator notes that this data must be compared.',
-      steps: ['Latch shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
 });

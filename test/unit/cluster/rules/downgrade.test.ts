@@ -8,15 +8,7 @@ import { exited, latched, members, observed, unreachable, withSpec, withStatus }
 import { table } from '../../../support/rule-table.ts';
 import { all, at, wants } from '../../../support/versions.ts';
 
-const cancels = (why: string, next?: string) =>
-  ({
-    kind: 'act',
-    reason: 'CancellingDowngrade',
-    message: `The operator cancels the downgrade to 3.6: ${why}`,
-    ...(next === undefined ? {} : { next }),
-    steps: ['CancelDowngrade shop-aaaaa'],
-  }) as const;
-const startsAgain = 'The downgrade then starts again.';
+const cancels = { kind: 'act', reason: 'CancellingDowngrade', steps: ['CancelDowngrade shop-aaaaa'] } as const;
 
 const under = { downgradeTo: '3.6', clusterVersion: '3.6' } as const;
 
@@ -25,28 +17,19 @@ table(downgrade, {
   'the spec asks for the downgrade': { given: observed(all('3.7.3', under), wants('3.6.16')) },
   'all members have the older version': {
     given: observed(all('3.6.16', { downgradeTo: '3.6' }), wants('3.6.16')),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForDowngrade',
-      message: 'The downgrade to 3.6 is almost done: all members run 3.6.',
-      next: 'etcd ends the downgrade within seconds.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForDowngrade', holds: [] },
+    mentions: ['3.6'],
   },
   'the spec no longer asks for the downgrade': {
     given: observed(all('3.7.3', under), wants('3.7.3'), withStatus({ downgrade: '3.6' })),
-    says: cancels('the spec no longer asks for it.'),
+    says: cancels,
+    printed: true,
   },
   'another tool enabled the downgrade': {
     given: observed(all('3.7.3', under), wants('3.7.3')),
-    says: {
-      kind: 'wait',
-      reason: 'ForeignDowngrade',
-      message: 'No member can join: another tool has enabled a downgrade to 3.6.',
-      action:
-        'To continue with it, set `spec.version` to a 3.6 version. To stop it, run `kubectl -n prod exec svc/shop-client -- etcdctl downgrade cancel`.',
-      holds: ['departures', 'learners', 'scale', 'rollout'],
-    },
+    says: { kind: 'wait', reason: 'ForeignDowngrade', holds: ['departures', 'learners', 'scale', 'rollout'] },
+    mentions: ['3.6'],
+    commands: ['kubectl -n prod exec svc/shop-client -- etcdctl downgrade cancel'],
   },
   'a member that lost its volume must be replaced first': {
     given: observed(
@@ -58,7 +41,8 @@ table(downgrade, {
       wants('3.6.16'),
       withStatus({ downgrade: '3.6' }),
     ),
-    says: cancels('shop-ccccc must be replaced first, and no member can join during a downgrade.', startsAgain),
+    says: cancels,
+    printed: true,
   },
   'a lost member after all others have the older version: etcd does not end the downgrade without it': {
     given: observed(
@@ -70,11 +54,13 @@ table(downgrade, {
       wants('3.6.16'),
       withStatus({ downgrade: '3.6' }),
     ),
-    says: cancels('shop-ccccc must be replaced first, and no member can join during a downgrade.'),
+    says: cancels,
+    names: ['shop-ccccc'],
   },
   'new members must join first': {
     given: observed(all('3.7.3', under), withSpec({ version: '3.6.16', size: 5 }), withStatus({ downgrade: '3.6' })),
-    says: cancels('new members must join first, and no member can join during a downgrade.', startsAgain),
+    says: cancels,
+    printed: true,
   },
   'the downgrade of another tool stays, even if a member is lost': {
     given: observed(
@@ -85,14 +71,7 @@ table(downgrade, {
       ),
       wants('3.7.3'),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'ForeignDowngrade',
-      message: 'No member can join: another tool has enabled a downgrade to 3.6.',
-      action:
-        'To continue with it, set `spec.version` to a 3.6 version. To stop it, run `kubectl -n prod exec svc/shop-client -- etcdctl downgrade cancel`.',
-      holds: ['departures', 'learners', 'scale', 'rollout'],
-    },
+    says: { kind: 'wait', reason: 'ForeignDowngrade', holds: ['departures', 'learners', 'scale', 'rollout'] },
   },
 });
 
@@ -104,13 +83,7 @@ function lost(m: Member): Member {
 table(scale, {
   'no member is created during a downgrade': {
     given: observed(all('3.7.3', under), withSpec({ version: '3.6.16', size: 5 })),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForDowngrade',
-      message:
-        'The operator cannot grow the cluster to 5 members yet, because no member can join during the downgrade to 3.6.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForDowngrade', holds: [] },
   },
   'members that join during an upgrade': {
     given: observed(
@@ -120,7 +93,6 @@ table(scale, {
     says: {
       kind: 'act',
       reason: 'CreatingMembers',
-      message: 'The operator creates shop-vvvvv and shop-wwwww to grow the cluster to 5 members.',
       steps: [
         'CreateClaim shop-vvvvv',
         'ApplyService shop-vvvvv',

@@ -15,25 +15,14 @@ table(finalizer, {
   },
   'whenDeleted is Delete: the finalizer is set before the first PVC exists': {
     given: observed(unborn, deletes),
-    says: {
-      kind: 'act',
-      reason: 'SettingFinalizer',
-      message:
-        'The operator sets its finalizer: if the cluster is deleted, its PVCs are deleted first (whenDeleted: Delete).',
-      steps: ['SetFinalizer set'],
-    },
+    says: { kind: 'act', reason: 'SettingFinalizer', steps: ['SetFinalizer set'] },
   },
   'the finalizer is set already, beside that of another tool': {
     given: observed(deletes, withFinalizers('example.com/theirs', ours)),
   },
   'whenDeleted is Retain: the finalizer is removed': {
     given: observed(withFinalizers(ours)),
-    says: {
-      kind: 'act',
-      reason: 'RemovingFinalizer',
-      message: 'The operator removes its finalizer: no PVC is deleted with the cluster.',
-      steps: ['SetFinalizer removed'],
-    },
+    says: { kind: 'act', reason: 'RemovingFinalizer', steps: ['SetFinalizer removed'] },
   },
   'storage in memory has no PVCs': {
     given: observed(deletes, inMemory, members(member('a', noClaim(), voter()))),

@@ -60,7 +60,6 @@ table(rule, {
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
-      message: 'The operator creates a new cluster with etcd 3.6.16. Members: shop-vvvvv, shop-wwwww and shop-xxxxx.',
       steps: [
         'RecordBootstrap shop-vvvvv,shop-wwwww,shop-xxxxx',
         'CreateClaim shop-vvvvv',
@@ -74,13 +73,13 @@ table(rule, {
         'CreatePod shop-xxxxx',
       ],
     },
+    mentions: ['3.6.16'],
   },
   'one member, with the version of the spec': {
     given: observed(unborn, withSpec({ size: 1, version: '3.5.35' })),
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
-      message: 'The operator creates a new cluster with etcd 3.5.35. Members: shop-vvvvv.',
       steps: [
         'RecordBootstrap shop-vvvvv',
         'CreateClaim shop-vvvvv',
@@ -88,13 +87,13 @@ table(rule, {
         'CreatePod shop-vvvvv',
       ],
     },
+    mentions: ['3.5.35'],
   },
   'without a version in the spec, the default of the operator counts': {
     given: observed(unborn, (o) => ({ ...o, cluster: { ...o.cluster, spec: withoutVersion(o.cluster.spec) } })),
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
-      message: 'The operator creates a new cluster with etcd 3.6.16. Members: shop-vvvvv, shop-wwwww and shop-xxxxx.',
       steps: [
         'RecordBootstrap shop-vvvvv,shop-wwwww,shop-xxxxx',
         'CreateClaim shop-vvvvv',
@@ -114,7 +113,6 @@ table(rule, {
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
-      message: 'The operator creates a new cluster with etcd 3.6.16. Members: shop-wwwww.',
       steps: [
         'RecordBootstrap shop-wwwww',
         'CreateClaim shop-wwwww',
@@ -122,32 +120,26 @@ table(rule, {
         'CreatePod shop-wwwww',
       ],
     },
+    mentions: ['3.6.16'],
   },
   'with too few free names, the operator chooses again': {
     given: observed(unborn, leaves('v'), withSpec({ size: 5 })),
-    says: {
-      kind: 'wait',
-      reason: 'Bootstrapping',
-      message: 'The operator chooses other names for the first members, because objects with some of the names exist.',
-      holds: all,
-    },
+    says: { kind: 'wait', reason: 'Bootstrapping', holds: all },
   },
   'the spec has changed before any member started: others are chosen': {
     given: observed(beingBorn(member('a', held()), member('b', held())), withSpec({ size: 5 })),
     says: {
       kind: 'act',
       reason: 'Bootstrapping',
-      message:
-        'The spec has changed before any member started. The operator creates a new cluster with etcd 3.6.16. Members: shop-vvvvv, shop-wwwww, shop-xxxxx and 2 more.',
       steps: ['RecordBootstrap shop-vvvvv,shop-wwwww,shop-xxxxx,shop-yyyyy,shop-zzzzz'],
     },
+    mentions: ['3.6.16'],
   },
   'members for an earlier spec are deleted': {
     given: observed(beingBorn(member('a', held()), member('d', held()))),
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
-      message: 'The operator deletes members that never started, and that are not part of the new cluster: shop-ddddd.',
       steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
     },
   },
@@ -155,12 +147,7 @@ table(rule, {
     given: observed(
       beingBorn(member('a', held(), claim({ deleting: true })), member('b', held()), member('c', held())),
     ),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'Somebody deleted PVCs of the new cluster, so the operator creates these members again: shop-aaaaa.',
-      steps: ['DeletePod shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: ['DeletePod shop-aaaaa'] },
   },
   'three of five find a node: they start without the others': {
     given: fiveBorn(
@@ -170,13 +157,7 @@ table(rule, {
       member('d', withoutNode(60)),
       member('e', held()),
     ),
-    says: {
-      kind: 'act',
-      reason: 'Bootstrapping',
-      message: 'No node has room for shop-bbbbb and shop-ddddd. The cluster starts with 3 of 5 members.',
-      next: 'The operator creates the other members again. They join when nodes have room for them.',
-      steps: ['RecordBootstrap shop-aaaaa,shop-ccccc,shop-eeeee'],
-    },
+    says: { kind: 'act', reason: 'Bootstrapping', steps: ['RecordBootstrap shop-aaaaa,shop-ccccc,shop-eeeee'] },
   },
   'four of five find a node: an odd number starts': {
     given: fiveBorn(
@@ -186,13 +167,7 @@ table(rule, {
       member('d', held()),
       member('e', withoutNode(30)),
     ),
-    says: {
-      kind: 'act',
-      reason: 'Bootstrapping',
-      message: 'No node has room for shop-eeeee. The cluster starts with 3 of 5 members.',
-      next: 'The operator creates the other members again. They join when nodes have room for them.',
-      steps: ['RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'Bootstrapping', steps: ['RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc'] },
   },
   'two of five find a node: the cluster waits for a third': {
     given: fiveBorn(

@@ -75,8 +75,6 @@ describe('hibernate', () => {
       says: {
         kind: 'act',
         reason: 'Hibernating',
-        message:
-          'The size is 0: the operator deletes the Pods of shop-aaaaa, shop-bbbbb and shop-ccccc, and keeps the PVCs.',
         steps: ['DeletePod shop-aaaaa', 'DeletePod shop-bbbbb', 'DeletePod shop-ccccc'],
       },
     },
@@ -86,12 +84,7 @@ describe('hibernate', () => {
         members(member('a', stopped()), member('b', voter(), down(), pod({ finished: true }))),
         withoutQuorum,
       ),
-      says: {
-        kind: 'act',
-        reason: 'Hibernating',
-        message: 'The size is 0: the operator deletes the Pods of shop-bbbbb, and keeps the PVCs.',
-        steps: ['DeletePod shop-bbbbb'],
-      },
+      says: { kind: 'act', reason: 'Hibernating', steps: ['DeletePod shop-bbbbb'] },
     },
     'deleted Pods are still terminating': {
       given: observed(
@@ -100,21 +93,12 @@ describe('hibernate', () => {
         withoutQuorum,
         (o) => ({ ...o, nodes: { 'node-b': { gone: false, ready: true, cordoned: false } } }),
       ),
-      says: {
-        kind: 'wait',
-        reason: 'Hibernating',
-        message: 'The size is 0, and deleted Pods are still terminating: shop-bbbbb.',
-        holds: needsMembers,
-      },
+      says: { kind: 'wait', reason: 'Hibernating', holds: needsMembers },
+      names: ['shop-bbbbb'],
     },
     'a Pod that protects a deleted PVC stays, and the other Pods are deleted': {
       given: observed(sizeZero, members(member('a', voter()), member('b', voter(), claim({ deleting: true })))),
-      says: {
-        kind: 'act',
-        reason: 'Hibernating',
-        message: 'The size is 0: the operator deletes the Pods of shop-aaaaa, and keeps the PVCs.',
-        steps: ['DeletePod shop-aaaaa'],
-      },
+      says: { kind: 'act', reason: 'Hibernating', steps: ['DeletePod shop-aaaaa'] },
     },
     'a Pod that protects a deleted PVC: the user must decide about the data': {
       given: observed(
@@ -122,15 +106,9 @@ describe('hibernate', () => {
         members(member('a', stopped()), member('b', voter(), claim({ deleting: true }))),
         withoutQuorum,
       ),
-      says: {
-        kind: 'stalled',
-        reason: 'PVCDeleted',
-        message:
-          'The size is 0, but shop-bbbbb still runs: its PVC is being deleted. The data is lost when the Pod ends.',
-        action:
-          'To keep the data, set spec.size to its old value until the member is replaced. To discard the data, run `kubectl -n prod delete pod shop-bbbbb`.',
-        holds: needsMembers,
-      },
+      says: { kind: 'stalled', reason: 'PVCDeleted', holds: needsMembers },
+      names: ['shop-bbbbb'],
+      commands: ['kubectl -n prod delete pod shop-bbbbb'],
     },
     'a user has deleted the Pod that protected a deleted PVC': {
       given: observed(
@@ -139,61 +117,30 @@ describe('hibernate', () => {
         withoutQuorum,
         (o) => ({ ...o, nodes: { 'node-b': { gone: false, ready: true, cordoned: false } } }),
       ),
-      says: {
-        kind: 'wait',
-        reason: 'Hibernating',
-        message: 'The size is 0, and deleted Pods are still terminating: shop-bbbbb.',
-        holds: needsMembers,
-      },
+      says: { kind: 'wait', reason: 'Hibernating', holds: needsMembers },
     },
     'all Pods are deleted: the cluster is hibernated': {
       given: observed(allStopped),
-      says: {
-        kind: 'wait',
-        reason: 'Hibernated',
-        message:
-          'The cluster is hibernated: no member runs, and 3 PVCs keep the data. To start the members, set spec.size.',
-        holds: needsMembers,
-      },
+      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
     },
     'one PVC keeps the data': {
       given: observed(sizeZero, members(member('a', stopped())), withoutQuorum),
-      says: {
-        kind: 'wait',
-        reason: 'Hibernated',
-        message:
-          'The cluster is hibernated: no member runs, and 1 PVC keeps the data. To start the members, set spec.size.',
-        holds: needsMembers,
-      },
+      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
     },
     'the PVCs of members that never ran have no data': {
       given: observed(beingBorn(member('a', noPod())), sizeZero),
-      says: {
-        kind: 'wait',
-        reason: 'Hibernated',
-        message: 'The size is 0, and no member has ever run. To create the cluster, set spec.size.',
-        holds: needsMembers,
-      },
+      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
+      printed: true,
     },
     'a new cluster with size 0 has no members': {
       given: observed(unborn, sizeZero),
-      says: {
-        kind: 'wait',
-        reason: 'Hibernated',
-        message: 'The cluster is hibernated: no member exists. To create members, set spec.size.',
-        holds: needsMembers,
-      },
+      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
+      printed: true,
     },
     'all PVCs were deleted: the data is lost': {
       given: observed(sizeZero, members(member('a', noPod(), noClaim(), ticket('voided'))), withoutQuorum),
-      says: {
-        kind: 'stalled',
-        reason: 'DataLost',
-        message: 'The data of this cluster is lost: the size is 0, and all PVCs are deleted.',
-        action:
-          'Run `kubectl -n prod delete etcdclusters.etcdoperator.dev/shop`, and create the cluster again. The new cluster is empty.',
-        holds: needsMembers,
-      },
+      says: { kind: 'stalled', reason: 'DataLost', holds: needsMembers },
+      commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop'],
     },
     'an invalid spec stops no member': {
       given: observed(sizeZero, invalid, withStatus({ wantedSize: 3 })),
@@ -203,13 +150,7 @@ describe('hibernate', () => {
     },
     'an invalid spec starts no member': {
       given: observed(allStopped, withSpec({ size: 3 }), invalid, withStatus({ wantedSize: 0 })),
-      says: {
-        kind: 'wait',
-        reason: 'Hibernated',
-        message:
-          'The cluster is hibernated: no member runs, and 3 PVCs keep the data. To start the members, set spec.size.',
-        holds: needsMembers,
-      },
+      says: { kind: 'wait', reason: 'Hibernated', holds: needsMembers },
     },
   });
 });

@@ -51,12 +51,7 @@ describe('the operator tries again', () => {
     },
     'then the operator creates another one': {
       given: observed(all('3.5.35'), wants('3.6.16'), noRoom('c', 10_000)),
-      says: {
-        kind: 'act',
-        reason: 'PullingImages',
-        message: 'The operator pulls and checks the new images on the nodes of shop-ccccc.',
-        steps: ['DeleteImagePod shop-ccccc', 'CreateImagePod shop-ccccc'],
-      },
+      says: { kind: 'act', reason: 'PullingImages', steps: ['DeleteImagePod shop-ccccc', 'CreateImagePod shop-ccccc'] },
     },
     'after 30 s without room, only every five minutes': {
       given: observed(all('3.5.35'), wants('3.6.16'), noRoom('c', 290_000)),
@@ -70,7 +65,6 @@ describe('the operator tries again', () => {
       says: {
         kind: 'act',
         reason: 'PullingImages',
-        message: 'The operator pulls and checks the new images on the nodes of shop-aaaaa, shop-bbbbb and shop-ccccc.',
         steps: ['CreateImagePod shop-aaaaa', 'CreateImagePod shop-bbbbb', 'CreateImagePod shop-ccccc'],
       },
     },
@@ -81,45 +75,27 @@ describe('no member restarts', () => {
   table(rollout, {
     'while the node has no room for the check': {
       given: observed(all('3.6.15'), wants('3.6.16'), noRoom('b', 29_000)),
-      says: {
-        kind: 'wait',
-        reason: 'PullingImages',
-        message: 'No member restarts: node-b does not run the Pod that checks the new image (OutOfpods: no room).',
-        next: 'The operator tries again.',
-        holds: [],
-      },
-    },
-    'without room for the check of the data': {
-      given: observed(all('3.5.35'), wants('3.6.16'), noRoom('b', 30_000)),
-      says: {
-        kind: 'stalled',
-        reason: 'RolloutStalled',
-        message: 'No member restarts: node-b does not run the Pod that checks the new image (OutOfpods: no room).',
-        next: 'The operator tries again.',
-        action: 'Make room for one more Pod on the node node-b.',
-        holds: [],
-      },
+      says: { kind: 'wait', reason: 'PullingImages', holds: [] },
     },
   });
 });
 
 describe('a member is the trial of its image', () => {
-  const trial = (why: string) =>
-    ({
-      kind: 'act',
-      reason: 'RestartingMember',
-      message: 'The operator restarts shop-bbbbb (1 of 3) with etcd 3.6.16.',
-      next: `The restarted member is the trial: no Pod could check its image before. ${why}`,
-      steps: ['Latch shop-bbbbb', 'ChangeImage shop-bbbbb'],
-    }) as const;
+  const trial = {
+    kind: 'act',
+    reason: 'RestartingMember',
+    steps: ['Latch shop-bbbbb', 'ChangeImage shop-bbbbb'],
+  } as const;
   table(rollout, {
     'if Kubernetes refuses the Pods that check images': {
       given: observed(all('3.6.15'), to('3.6.16'), refusedPods),
-      says: trial('exceeded quota: pods=3'),
+      says: trial,
+      mentions: ['3.6.16', 'exceeded quota'],
     },
     'if its node has had no room for 30 s': {
       given: observed(all('3.6.15'), wants('3.6.16'), noRoom('b', 30_000)),
-      says: trial('OutOfpods: no room'),
+      says: trial,
+      printed: true,
     },
   });
 

@@ -29,12 +29,7 @@ const image = (changes: Partial<ImageFacts>): Partial<ImagePodFacts> => ({
 });
 
 const deletes = (...names: readonly string[]) =>
-  ({
-    kind: 'act',
-    reason: 'DeletingImagePods',
-    message: `The operator deletes Pods that checked images and are no longer needed: ${names.map((name) => `${name}-image`).join(' and ')}.`,
-    steps: names.map((name) => `DeleteImagePod ${name}`),
-  }) as const;
+  ({ kind: 'act', reason: 'DeletingImagePods', steps: names.map((name) => `DeleteImagePod ${name}`) }) as const;
 
 describe('images', () => {
   table(images, {
@@ -47,7 +42,6 @@ describe('images', () => {
       says: {
         kind: 'act',
         reason: 'PullingImages',
-        message: 'The operator pulls and checks the new images on the nodes of shop-aaaaa, shop-bbbbb and shop-ccccc.',
         steps: ['CreateImagePod shop-aaaaa', 'CreateImagePod shop-bbbbb', 'CreateImagePod shop-ccccc'],
       },
     },
@@ -56,12 +50,7 @@ describe('images', () => {
         members(at('3.5.35', 'a', {}, pod({ deleting: true })), at('3.5.35', 'b'), at('3.6.16', 'c')),
         to('3.6.16'),
       ),
-      says: {
-        kind: 'act',
-        reason: 'PullingImages',
-        message: 'The operator pulls and checks the new images on the nodes of shop-bbbbb.',
-        steps: ['CreateImagePod shop-bbbbb'],
-      },
+      says: { kind: 'act', reason: 'PullingImages', steps: ['CreateImagePod shop-bbbbb'] },
     },
     'no check while the rollout is paused': { given: observed(all('3.5.35'), to('3.6.16'), paused) },
     'no check for a change that keeps the image': {
@@ -97,45 +86,30 @@ describe('images', () => {
       given: observed(all('3.5.35'), wants('3.6.16'), (o) =>
         members(...o.members.map((m) => ({ ...m, ...at('3.6.16', m.name.at(-1) ?? '') })))(o),
       ),
-      says: {
-        ...deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'),
-        message:
-          'The operator deletes Pods that checked images and are no longer needed: shop-aaaaa-image, shop-bbbbb-image and shop-ccccc-image.',
-        reason: 'DeletingImagePods',
-      },
+      says: { ...deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'), reason: 'DeletingImagePods' },
     },
   });
 });
 
 describe('no member restarts', () => {
-  const stops = (version: string, node: string, trouble: string) =>
-    ({
-      kind: 'stalled',
-      reason: 'RolloutStalled',
-      message: `No member restarts: ${node} cannot run etcd ${version} (${trouble}).`,
-      action: 'Fix the image, or change `spec.version` or `spec.image`. The rollout then continues.',
-      holds: [],
-    }) as const;
-  const pulls = (names: string) =>
-    ({
-      kind: 'wait',
-      reason: 'PullingImages',
-      message: `The operator pulls and checks the new images on the nodes of ${names}.`,
-      next: 'No member restarts before that.',
-      holds: [],
-    }) as const;
+  const stops = { kind: 'stalled', reason: 'RolloutStalled', holds: [] } as const;
+  const pulls = { kind: 'wait', reason: 'PullingImages', holds: [] } as const;
   table(rollout, {
     'before the images are pulled': {
       given: observed(all('3.5.35'), to('3.6.16')),
-      says: pulls('shop-aaaaa, shop-bbbbb and shop-ccccc'),
+      says: pulls,
+      names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'while the version of an image is unknown': {
       given: observed(all('3.5.35'), wants('3.6.16'), shows(image({}), 'a')),
-      says: pulls('shop-aaaaa'),
+      says: pulls,
+      names: ['shop-aaaaa'],
     },
     'for an image with another etcd version': {
       given: observed(all('3.5.35'), wants('3.6.16'), shows(image({ says: '3.5.9' }), 'c')),
-      says: stops('3.6.16', 'node-c', `${first} contains etcd 3.5.9`),
+      says: stops,
+      commands: [],
+      printed: true,
     },
     'for members on the same node, and the status names the node once': {
       given: observed(
@@ -143,15 +117,21 @@ describe('no member restarts', () => {
         wants('3.6.16'),
         shows(image({ says: '3.5.9' }), 'a', 'c'),
       ),
-      says: stops('3.6.16', 'node-x', `${first} contains etcd 3.5.9`),
+      says: stops,
+      mentions: ['node-x', '3.6.16', '3.5.9', 'spec.image'],
+      commands: [],
     },
     'for an image without etcd': {
       given: observed(all('3.5.35'), wants('3.6.16'), shows(image({ says: '' }), 'c')),
-      says: stops('3.6.16', 'node-c', `${first} reports no etcd version`),
+      says: stops,
+      commands: [],
+      printed: true,
     },
     'for an image that cannot be pulled': {
       given: observed(all('3.5.35'), wants('3.6.16'), shows(image({ trouble: 'no such image' }), 'b')),
-      says: stops('3.6.16', 'node-b', 'no such image'),
+      says: stops,
+      mentions: ['node-b', '3.6.16', 'no such image', 'spec.image'],
+      commands: [],
     },
     'for the first of two versions, if the second image cannot be pulled': {
       given: observed(
@@ -167,24 +147,28 @@ describe('no member restarts', () => {
           'a',
         ),
       ),
-      says: stops('3.7.3', 'node-a', 'no such image'),
+      says: stops,
+      mentions: ['node-a', '3.7.3', 'no such image', 'spec.image'],
+      commands: [],
     },
     'and no downgrade starts before the images are checked': {
       given: observed(all('3.7.3'), to('3.6.16')),
-      says: pulls('shop-aaaaa, shop-bbbbb and shop-ccccc'),
+      says: pulls,
+      names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'after a check for an old spec': {
       given: observed(all('3.5.35'), wants('3.6.16'), shows({ podHash: 'earlier' }, 'b')),
-      says: pulls('shop-bbbbb'),
+      says: pulls,
+      names: ['shop-bbbbb'],
     },
     'until all images are checked': {
       given: observed(all('3.5.35'), to('3.6.16'), imagesSeen),
       says: {
         kind: 'act',
         reason: 'RestartingMember',
-        message: 'The operator restarts shop-bbbbb (1 of 3) with etcd 3.6.16.',
         steps: ['WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'],
       },
+      mentions: ['3.6.16'],
     },
   });
 });

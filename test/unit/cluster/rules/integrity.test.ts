@@ -45,164 +45,90 @@ table(integrity, {
     says: {
       kind: 'act',
       reason: 'ComparingData',
-      message: 'Clients can use shop-aaaaa, shop-bbbbb and shop-ccccc: most voters have the same data.',
       steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb', 'WriteTicket shop-ccccc'],
     },
   },
   'a majority does not wait for the last member': {
     given: observed(members(started('a'), started('b'), starting('c')), compared({ a: 'x', b: 'x' })),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message: 'Clients can use shop-aaaaa and shop-bbbbb: most voters have the same data.',
-      steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa', 'WriteTicket shop-bbbbb'] },
   },
   'a member that comes later is compared with the others': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
       compared({ a: 'x', b: 'x', c: 'x' }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message: 'Clients can use shop-ccccc: most voters have the same data.',
-      steps: ['WriteTicket shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-ccccc'] },
   },
   'two of five members are no majority': {
     given: observed(
       members(started('a'), started('b'), starting('c'), starting('d'), starting('e')),
       compared({ a: 'x', b: 'x' }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message: 'Clients cannot use shop-aaaaa and shop-bbbbb yet. The operator compares the data of the members.',
-      next: 'This takes about 3 s for each GB of data.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'hashes that are not comparable say nothing': {
     given: observed(members(started('a'), started('b'), started('c')), compared({ a: '', b: '', c: '' })),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message:
-        'Clients cannot use shop-aaaaa, shop-bbbbb and shop-ccccc yet. The operator compares the data of the members.',
-      next: 'This takes about 3 s for each GB of data.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'the only voter has nothing to compare': {
     given: observed(members(started('a'))),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message: 'Clients can use shop-aaaaa: most voters have the same data.',
-      steps: ['WriteTicket shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['WriteTicket shop-aaaaa'] },
   },
   'hashes that have differed for less than 3 s: a false alarm is possible': {
     given: observed(members(started('a'), started('b'), started('c')), compared({ a: 'y', b: 'x', c: 'z' }, 2_999)),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message:
-        'Clients cannot use shop-aaaaa, shop-bbbbb and shop-ccccc yet. The operator compares the data of the members.',
-      next: 'This takes about 3 s for each GB of data.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'a member with other data than most voters: first a note on its PVC': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
       compared({ a: 'x', b: 'x', c: 'y' }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message: 'Clients cannot use shop-ccccc: most voters have other data. The operator notes this on the PVC.',
-      steps: ['Latch shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'not after less than 3 s': {
     given: observed(
       members(member('a', voter()), member('b', voter()), started('c')),
       compared({ a: 'x', b: 'x', c: 'y' }, 2_999),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message: 'Clients cannot use shop-ccccc yet. The operator compares the data of the members.',
-      next: 'This takes about 3 s for each GB of data.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    names: ['shop-ccccc'],
   },
   'a failed check at boot is noted on the PVC': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), unreachable(), failed))),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message: 'etcd has found other data on shop-ccccc than on another member. The operator notes this on the PVC.',
-      steps: ['Latch shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'also if the container restarts already': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', voter(), unreachable(), restarted)),
     ),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message: 'etcd has found other data on shop-ccccc than on another member. The operator notes this on the PVC.',
-      steps: ['Latch shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'and only once: then the others are compared': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), down(), failed, noted))),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message: 'The operator compares the data of the members.',
-      next: 'This takes about 3 s for each GB of data.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
   },
   'if all others have the same data, the stopped member is the wrong one': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', voter(), down(), failed, noted)),
       compared({ a: 'x', b: 'x' }, 0),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'ReplacingCorrupt',
-      message: 'Clients can use only 2 of 3 members: shop-ccccc has other data than most voters.',
-      next: 'The operator replaces shop-ccccc. The old PVC stays.',
-      holds: rulesWithout(['same data']),
-    },
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-ccccc'],
   },
   'a member that passes a later check is still compared': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), restarted, noted))),
-    says: {
-      kind: 'wait',
-      reason: 'ComparingData',
-      message: 'Clients cannot use shop-ccccc yet. The operator compares the data of the members.',
-      next: 'This takes about 3 s for each GB of data.',
-      holds: allThatNeedData,
-    },
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+    names: ['shop-ccccc'],
   },
   'the note is removed when its data is the same': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', voter(), restarted, noted)),
       compared({ a: 'x', b: 'x', c: 'x' }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message: 'Clients can use shop-ccccc: most voters have the same data.',
-      steps: ['Latch shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
   'the last end of its container then proves nothing': {
     given: observed(
@@ -217,12 +143,7 @@ table(integrity, {
         member('c', voter(), unreachable(), failed, latched({ data: 'Same' })),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'ComparingData',
-      message: 'etcd has found other data on shop-ccccc than on another member. The operator notes this on the PVC.',
-      steps: ['Latch shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
   },
 });
 

@@ -41,25 +41,13 @@ table(latches, {
         member('b', listedAs('voter'), running(), latch({ version: '3.6.16' }), ticket('new')),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RecordingMembers',
-      message:
-        'The operator records that these members have started, so that none restarts with an empty disk: shop-bbbbb.',
-      steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb'] },
   },
   'a member that has published its client URL has run, although the operator cannot reach it': {
     given: observed(
       members(member('a', voter()), member('b', listedAs('voter'), published(), down(), placed, ticket('new'))),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RecordingMembers',
-      message:
-        'The operator records that these members have started, so that none restarts with an empty disk: shop-bbbbb.',
-      steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RecordingMembers', steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb'] },
   },
   'a listed member that has published nothing is not latched': {
     given: observed(
@@ -82,33 +70,15 @@ table(latches, {
   },
   'a started member without a ticket gets a voided ticket': {
     given: observed(members(member('a', voter(), ticket('none')), member('b', voter()))),
-    says: {
-      kind: 'act',
-      reason: 'RecordingMembers',
-      message:
-        'The operator records that these members have started, so that none restarts with an empty disk: shop-aaaaa.',
-      steps: ['WriteTicket shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-aaaaa'] },
   },
   'the ticket of an adopted member gets the new cluster as its owner': {
     given: observed(members(member('a', voter()), member('b', voter(), orphanedTicket()))),
-    says: {
-      kind: 'act',
-      reason: 'RecordingMembers',
-      message:
-        'The operator records that these members have started, so that none restarts with an empty disk: shop-bbbbb.',
-      steps: ['WriteTicket shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
   },
   'the ticket of a started member is voided, also while the member is down': {
     given: observed(members(member('a', voter()), member('b', voter(), down(), ticket('new')))),
-    says: {
-      kind: 'act',
-      reason: 'RecordingMembers',
-      message:
-        'The operator records that these members have started, so that none restarts with an empty disk: shop-bbbbb.',
-      steps: ['WriteTicket shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
   },
   'a Pod that waits for its ticket, which exists: the operator asks the kubelet to look': {
     given: observed(
@@ -117,12 +87,7 @@ table(latches, {
         member('b', added(), held(), ticket({ joins: ['a', 'b'] }), latch({ memberID: 'b1' })),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'NotifyingKubelets',
-      message: 'The operator asks the kubelet of each Pod to start etcd: shop-bbbbb.',
-      steps: ['TouchPod shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'NotifyingKubelets', steps: ['TouchPod shop-bbbbb'] },
   },
   'the kubelet is not asked again within two seconds': {
     given: observed(
@@ -149,23 +114,16 @@ table(latches, {
     given: observed(
       members(member('a', voter()), member('b', voter(), latched({ removed: 'Scaled' }), ticket('none'))),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RecordingMembers',
-      message:
-        'The operator records that these members have started, so that none restarts with an empty disk: shop-bbbbb.',
-      steps: ['WriteTicket shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RecordingMembers', steps: ['WriteTicket shop-bbbbb'] },
   },
   'a member has the data of another etcd cluster': {
     given: observed(members(member('a', voter()), member('b', voter(), running({ clusterID: 'c2' })))),
     says: {
       kind: 'stalled',
       reason: 'ForeignCluster',
-      message: 'shop-bbbbb has the data of another etcd cluster: it answers with the cluster ID c2, not c1.',
-      action:
-        'Find out where the volume comes from, before you change anything else: `kubectl -n prod describe pvc shop-bbbbb`.',
       holds: ['recover-quorum', 'peer-urls', 'unstarted-learner', 'learners', 'scale', 'authentication'],
     },
+    names: ['shop-bbbbb'],
+    commands: ['kubectl -n prod describe pvc shop-bbbbb'],
   },
 });

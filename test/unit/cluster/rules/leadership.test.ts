@@ -20,15 +20,7 @@ import { table } from '../../../support/rule-table.ts';
 const allConnected = (...all: readonly string[]) =>
   all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
 const cordoned = (...shorts: readonly string[]) => shorts.map((short) => nodeIs(short, { cordoned: true }));
-const moved = (to: string, why: string) =>
-  ({
-    kind: 'act',
-    reason: 'MovingLeader',
-    message: `The operator moves leadership from shop-aaaaa to ${to}, because ${why}.`,
-    steps: [`MoveLeader ${to}`],
-  }) as const;
-const isCordoned = 'shop-aaaaa is on the cordoned node node-a';
-const misjudges = (peer: string) => `shop-aaaaa wrongly reports ${peer} as disconnected`;
+const moved = (to: string) => ({ kind: 'act', reason: 'MovingLeader', steps: [`MoveLeader ${to}`] }) as const;
 const [a, b, c] = [
   member('a', voter(), connectedTo('b')),
   member('b', voter(), connectedTo('a', 'c')),
@@ -36,15 +28,10 @@ const [a, b, c] = [
 ];
 
 const asksFor = (short: string) => asking({ type: 'MoveLeader', member: `shop-${short.repeat(5)}` });
-const asked = {
-  kind: 'act',
-  reason: 'MovingLeader',
-  message: 'The operator moves leadership from shop-aaaaa to shop-ccccc, as EtcdOperation now asks.',
-  steps: ['MoveLeader shop-ccccc'],
-} as const;
+const asked = { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] } as const;
 
 table(leadership, {
-  'an EtcdOperation names the next leader': { given: observed(asksFor('c')), says: asked },
+  'an EtcdOperation names the next leader': { given: observed(asksFor('c')), says: asked, printed: true },
   'an EtcdOperation names the leader': { given: observed(asksFor('a')) },
   'an EtcdOperation names a member whose node is cordoned': { given: observed(asksFor('c'), ...cordoned('c')) },
   'an EtcdOperation is possibly refused': {
@@ -53,11 +40,14 @@ table(leadership, {
   'a healthy leader stays the leader': { given: observed(members(...allConnected('a', 'b', 'c'))) },
   'a leader on a cordoned node hands over': {
     given: observed(...cordoned('a')),
-    says: moved('shop-bbbbb', isCordoned),
+    says: moved('shop-bbbbb'),
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+    mentions: ['node-a'],
   },
   'a voter on a cordoned node does not become the leader': {
     given: observed(...cordoned('a', 'b')),
-    says: moved('shop-ccccc', isCordoned),
+    says: moved('shop-ccccc'),
+    printed: true,
   },
   'where all nodes are cordoned, the leader stays': { given: observed(...cordoned('a', 'b', 'c')) },
   'the cordoned node of a follower changes nothing': { given: observed(...cordoned('b')) },
@@ -74,7 +64,7 @@ table(leadership, {
       ),
       ...cordoned('a'),
     ),
-    says: moved('shop-iiiii', isCordoned),
+    says: moved('shop-iiiii'),
   },
   'no transfer while a voter is down: later it is possibly connected to this leader only': {
     given: observed(members(...allConnected('a', 'b', 'c'), downVoter('d')), ...cordoned('a')),
@@ -86,18 +76,20 @@ table(leadership, {
   'after three failed transfers the leader stays': { given: observed(...cordoned('a'), movedAway('a', 3)) },
   'failed transfers of another leader do not count': {
     given: observed(...cordoned('a'), movedAway('b', 3)),
-    says: moved('shop-bbbbb', isCordoned),
+    says: moved('shop-bbbbb'),
   },
   'a leader that wrongly reports a voter as disconnected for two seconds hands over': {
     given: observed(members(a, b, c), since('apart a1 c1', 2_000)),
-    says: moved('shop-bbbbb', misjudges('shop-ccccc')),
+    says: moved('shop-bbbbb'),
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'before two seconds the leader stays: a voter has possibly just started': {
     given: observed(members(a, b, c), since('apart a1 c1', 1_999)),
   },
   'a voter that is not connected to all others does not become the leader': {
     given: observed(members(a, member('b', voter(), connectedTo('a')), c), since('apart a1 c1', 2_000)),
-    says: moved('shop-ccccc', misjudges('shop-ccccc')),
+    says: moved('shop-ccccc'),
+    printed: true,
   },
   'where no voter is connected to all others, the leader stays': {
     given: observed(
@@ -120,20 +112,13 @@ function bothMisjudge() {
   return {
     'two voters that report each other as disconnected, while etcd refuses new members: one restarts': {
       given: observed(both, refused, long),
-      says: {
-        kind: 'act',
-        reason: 'ReconnectingMember',
-        message:
-          'The operator restarts shop-bbbbb for new connections: no member reports all others as connected, so etcd accepts no new members.',
-        next: 'The cluster accepts no writes for some seconds.',
-        steps: ['DeletePod shop-bbbbb'],
-      },
+      says: { kind: 'act', reason: 'ReconnectingMember', steps: ['DeletePod shop-bbbbb'] },
     },
     'no restart within the first half minute': { given: observed(both, refused, since('apart a1 b1', 29_000)) },
     'no restart while etcd refuses nothing': { given: observed(both, long) },
     'no restart where the other voter reports the connection: it becomes the leader': {
       given: observed(knows, refused, long),
-      says: moved('shop-bbbbb', misjudges('shop-bbbbb')),
+      says: moved('shop-bbbbb'),
     },
     'no restart with data in memory, because the data would be lost': {
       given: observed(

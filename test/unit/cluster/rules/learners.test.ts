@@ -34,150 +34,72 @@ table(learners, {
   },
   'a learner that does not answer does not become a voter': {
     given: observed(members(member('a', voter()), member('b', learner(), unreachable()))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The learner shop-bbbbb cannot become a voter yet: no answer within 3 s.',
-      next: 'If the learner makes no progress for 5m, the operator replaces it.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    names: ['shop-bbbbb'],
+    mentions: ['no answer within 3 s'],
   },
   'a learner that waits for its own announcement stays, also for longer than replaceAfter': {
     given: observed(announcing, impatient, since('stuck b1', 29_000)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message:
-        'The learner shop-bbbbb cannot become a voter yet: it serves no clients until etcd has confirmed its address.',
-      next: 'This usually takes about 7 s.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    printed: true,
   },
   'a learner whose announcement never comes is removed': {
     given: observed(announcing, impatient, since('stuck b1', 30_000)),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message: 'The operator removes the learner shop-bbbbb, because it has made no progress for 10s.',
-      steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
   },
   'in an idle cluster, a learner that serves no clients gets the log entry that it possibly waits for': {
     given: observed(silent, since('silent b1', 3_000), since('quiet b1 1000', 3_000)),
-    says: {
-      kind: 'act',
-      reason: 'WritingEntries',
-      message:
-        'The learner shop-bbbbb possibly waits for the next raft log entry. So the operator writes an entry that changes no key.',
-      steps: ['WriteEntries behind 1000'],
-    },
+    says: { kind: 'act', reason: 'WritingEntries', steps: ['WriteEntries behind 1000'] },
   },
   'the learner gets the entry also if the operator could not look for ten seconds': {
     given: observed(silent, since('silent b1', 12_000), since('quiet b1 1000', 12_000)),
-    says: {
-      kind: 'act',
-      reason: 'WritingEntries',
-      message:
-        'The learner shop-bbbbb possibly waits for the next raft log entry. So the operator writes an entry that changes no key.',
-      steps: ['WriteEntries behind 1000'],
-    },
+    says: { kind: 'act', reason: 'WritingEntries', steps: ['WriteEntries behind 1000'] },
   },
   'while clients write, the learner needs no entry of the operator': {
     given: observed(silent, since('silent b1', 3_000), since('quiet b1 999', 3_000)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The learner shop-bbbbb cannot become a voter yet: no answer within 3 s.',
-      next: 'If the learner makes no progress for 5m, the operator replaces it.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
   },
   'if an entry did not help, the operator soon writes no more': {
     given: observed(silent, since('silent b1', 30_000), since('quiet b1 1000', 3_000)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The learner shop-bbbbb cannot become a voter yet: no answer within 3 s.',
-      next: 'If the learner makes no progress for 5m, the operator replaces it.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
   },
   'a learner that is far behind: the status says how far': {
     given: observed(members(member('a', voter()), member('b', learner(), running({ raftAppliedIndex: 1000 - 301 })))),
-    says: {
-      kind: 'wait',
-      reason: 'LearnerCatchingUp',
-      message: 'The learner shop-bbbbb copies the data: about 300 log entries are left.',
-      next: 'Then the learner becomes a voter.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
+    names: ['shop-bbbbb'],
   },
   'a learner that has caught up is checked once more': {
     given: observed(members(member('a', voter()), member('b', learner()))),
-    says: {
-      kind: 'wait',
-      reason: 'LearnerCatchingUp',
-      message: 'The learner shop-bbbbb has caught up.',
-      next: 'The operator checks that once more. Then the learner becomes a voter.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
+    printed: true,
   },
   'a learner that was behind at the last look is checked once more': {
     given: observed(members(member('a', voter()), member('b', learner()), member('c', held())), seenBefore('b', 301)),
-    says: {
-      kind: 'wait',
-      reason: 'LearnerCatchingUp',
-      message: 'The learner shop-bbbbb has caught up.',
-      next: 'The operator checks that once more. Then the learner becomes a voter.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
   },
   'a learner that is not recorded on its PVC does not become a voter': {
     given: observed(
       members(member('a', voter()), member('b', learner(), ticket({ joins: ['a', 'b'] })), member('c', held())),
       seenBefore('b', 0),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'LearnerCatchingUp',
-      message: 'The learner shop-bbbbb has caught up.',
-      next: 'The operator checks that once more. Then the learner becomes a voter.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'LearnerCatchingUp', holds: [] },
   },
   'a second voter waits until a third member is ready': {
     given: observed(members(member('a', voter()), member('b', learner())), seenBefore('b', 0)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForThirdMember',
-      message: 'The learner shop-bbbbb has caught up, and waits for a third member.',
-      next: 'Both become voters shortly after each other, because two voters tolerate no failure.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForThirdMember', holds: [] },
+    names: ['shop-bbbbb'],
   },
   'a learner without a connection to the only voter does not become the second voter': {
     given: observed(members(member('a', voter()), member('b', learner()), member('c', held())), seenBefore('b', 0)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForConnections',
-      message:
-        'The learner shop-bbbbb has caught up, but shop-aaaaa reports no connection to it. Two voters would need each other.',
-      next: 'This usually takes a second.',
-      action: 'If this stays, look for a NetworkPolicy that blocks port 2380 between the members.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'a second voter is added when the third member is ready': {
     given: observed(
       members(member('a', voter(), connectedTo('b')), member('b', learner()), member('c', held())),
       seenBefore('b', 0),
     ),
-    says: {
-      kind: 'act',
-      reason: 'PromotingLearner',
-      message: 'The operator makes shop-bbbbb a voter. The cluster then has 2 voters.',
-      steps: ['Promote shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-bbbbb'] },
   },
   'with two of three voters healthy, a fourth voter would put quorum at risk': {
     given: observed(
@@ -185,34 +107,19 @@ table(learners, {
       members(member('a', voter()), member('b', voter()), member('c', voter(), down()), member('d', learner())),
       seenBefore('d', 0),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForVoters',
-      message: 'The learner shop-ddddd has caught up, but only 2 of 3 voters are healthy.',
-      next: 'The learner becomes a voter when more voters are healthy. Now it would put quorum at risk.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-ddddd'],
   },
   'a learner whose PVC is being deleted is removed: as a voter it would be replaced at once': {
     given: observed(
       members(member('a', voter()), member('b', voter()), member('c', learner(), claim({ deleting: true }))),
       seenBefore('c', 0),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message: 'The operator removes the learner shop-ccccc, because its PVC is being deleted.',
-      steps: ['Latch shop-ccccc', 'RemoveLearner shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-ccccc', 'RemoveLearner shop-ccccc'] },
   },
   'a third voter is added at once, because two voters tolerate no failure': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', learner())), seenBefore('c', 0)),
-    says: {
-      kind: 'act',
-      reason: 'PromotingLearner',
-      message: 'The operator makes shop-ccccc a voter. The cluster then has 3 voters.',
-      steps: ['Promote shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ccccc'] },
   },
   'a fourth voter is added when all three are healthy': {
     given: observed(
@@ -225,12 +132,7 @@ table(learners, {
       ),
       seenBefore('d', 300),
     ),
-    says: {
-      kind: 'act',
-      reason: 'PromotingLearner',
-      message: 'The operator makes shop-ddddd a voter. The cluster then has 4 voters.',
-      steps: ['Promote shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
   },
 });
 

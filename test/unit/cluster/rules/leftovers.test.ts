@@ -45,46 +45,25 @@ table(leftovers, {
     says: {
       kind: 'act',
       reason: 'CleaningUpMember',
-      message:
-        'The operator deletes the Pod, ConfigMap and Service of shop-ddddd, because another tool removed it from etcd.',
-      next: 'The PVC stays.',
-      action: 'When you no longer need its data, run `kubectl -n prod delete pvc shop-ddddd`.',
       steps: ['Latch shop-ddddd', 'DeletePod shop-ddddd', 'DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
     },
+    commands: ['kubectl -n prod delete pvc shop-ddddd'],
   },
   'the removal is noted also where only the PVC is left': {
     given: observed(members(...three, claimOnly(undefined))),
-    says: {
-      kind: 'act',
-      reason: 'CleaningUpMember',
-      message: 'The operator notes on the PVC of shop-ddddd that another tool removed it from etcd.',
-      next: 'The PVC stays.',
-      action: 'When you no longer need its data, run `kubectl -n prod delete pvc shop-ddddd`.',
-      steps: ['Latch shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['Latch shop-ddddd'] },
   },
   'the PVC of a learner that another tool removed stays: it can have data': {
     given: observed(members(...three, member('d', latch({ memberID: 'd1' }), noPod(), noService()))),
-    says: {
-      kind: 'act',
-      reason: 'CleaningUpMember',
-      message: 'The operator notes on the PVC of shop-ddddd that another tool removed it from etcd.',
-      next: 'The PVC stays.',
-      action: 'When you no longer need its data, run `kubectl -n prod delete pvc shop-ddddd`.',
-      steps: ['Latch shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['Latch shop-ddddd'] },
   },
   'the PVC then stays, and is not reported again': {
     given: observed(members(...three, claimOnly('ByHand'))),
   },
   'a PVC that is being deleted gets no note': {
     given: observed(members(...three, former(undefined, claim({ deleting: true }), ticket('none')))),
-    says: {
-      kind: 'act',
-      reason: 'CleaningUpMember',
-      message: 'The operator deletes the Pod and Service of shop-ddddd, because another tool removed it from etcd.',
-      steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
+    commands: [],
   },
 
   'after scaling down, Pod and ticket are deleted first, and the PVC later': {
@@ -92,43 +71,25 @@ table(leftovers, {
     says: {
       kind: 'act',
       reason: 'CleaningUpMember',
-      message:
-        'The operator deletes the Pod, ConfigMap and Service of shop-ddddd, because the cluster was scaled down.',
-      next: 'The operator deletes the PVC when 3 voters are healthy.',
       steps: ['DeletePod shop-ddddd', 'DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
     },
   },
   'after a replacement it is the same': {
     given: observed(members(...three, former('Replaced', noPod()))),
-    says: {
-      kind: 'act',
-      reason: 'CleaningUpMember',
-      message: 'The operator deletes the ConfigMap and Service of shop-ddddd, because another member has replaced it.',
-      next: 'The operator deletes the PVC when 3 voters are healthy.',
-      steps: ['DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'] },
   },
   'a replaced member that never ran is cleaned up too': {
     given: observed(members(...three, member('d', latch({ claimUID: 'claim-d', removed: 'Replaced' }), ticket('new')))),
     says: {
       kind: 'act',
       reason: 'CleaningUpMember',
-      message:
-        'The operator deletes the Pod, ConfigMap and Service of shop-ddddd, because another member has replaced it.',
-      next: 'The operator deletes the PVC when 3 voters are healthy.',
       steps: ['DeletePod shop-ddddd', 'DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
     },
   },
   'a PVC that the spec retains stays, and is reported once': {
     given: observed(keep, members(...three, former('Scaled', ticket('none')))),
-    says: {
-      kind: 'act',
-      reason: 'CleaningUpMember',
-      message: 'The operator deletes the Pod and Service of shop-ddddd, because the cluster was scaled down.',
-      next: 'The PVC stays.',
-      action: 'When you no longer need its data, run `kubectl -n prod delete pvc shop-ddddd`.',
-      steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
+    commands: ['kubectl -n prod delete pvc shop-ddddd'],
   },
   'a PVC that the spec retains is not reported again': {
     given: observed(keep, members(...three, claimOnly('Replaced'))),
@@ -138,57 +99,37 @@ table(leftovers, {
     says: {
       kind: 'act',
       reason: 'CleaningUpMember',
-      message: 'The operator deletes the Pod, ConfigMap and Service of shop-ddddd, because it never joined etcd.',
-      next: 'Then the operator deletes the PVC. The PVC never held data.',
       steps: ['DeletePod shop-ddddd', 'DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
     },
+    printed: true,
   },
   'a Pod that stays in Terminating is reported, and stops nothing': {
     given: observed(
       members(...three, former('Replaced', going, noService(), ticket('none'))),
       nodeIs('d', { ready: false }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForRemovedPod',
-      message:
-        'Kubernetes has not ended the deleted Pod of shop-ddddd (its node node-d is not ready) yet. No other change waits for that.',
-      action:
-        'If the machine of node-d is off for good, run `kubectl taint node node-d node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`. Do not force-delete Pods: etcd could still run.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
+    names: ['shop-ddddd'],
+    commands: ['kubectl taint node node-d node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
   },
   'the Pod of a deleted new member is reported in the same way': {
     given: observed(members(...three, member('d', held(), going, claim({ deleting: true }))), nodeIs('d')),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForRemovedPod',
-      message:
-        'Kubernetes has not ended the deleted Pod of shop-ddddd (on node node-d) yet. No other change waits for that.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
+    commands: [],
+    printed: true,
   },
   'a new member whose Pod was deleted gets another Pod, from the rule `pods`': {
     given: observed(members(...three, member('d', held(), going))),
   },
   'a ticket without a member is deleted': {
     given: observed(members(...three, member('d', noPod(), noClaim(), ticket('voided')))),
-    says: {
-      kind: 'act',
-      reason: 'CleaningUpMember',
-      message:
-        'The operator deletes the ConfigMap and Service of shop-ddddd, because it is not a member and has no PVC.',
-      steps: ['DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeleteTicket shop-ddddd', 'DeleteService shop-ddddd'] },
   },
   'a Pod whose PVC is deleted is deleted': {
     given: observed(members(...three, { ...member('d', noClaim()), claimGone: true })),
-    says: {
-      kind: 'act',
-      reason: 'CleaningUpMember',
-      message: 'The operator deletes the Pod and Service of shop-ddddd, because it is not a member and has no PVC.',
-      steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'CleaningUpMember', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
+    commands: [],
+    printed: true,
   },
   'a Pod whose PVC is only missing in a list stays': { given: observed(members(...three, member('d', noClaim()))) },
   'with data in memory a new member has no PVC, and stays': {
@@ -197,23 +138,13 @@ table(leftovers, {
 
   'after scaling down, the PVC is deleted when as many voters as wanted have the data': {
     given: observed(members(...three, claimOnly('Scaled'))),
-    says: {
-      kind: 'act',
-      reason: 'DeletingPVC',
-      message:
-        'The operator deletes the PVC of shop-ddddd, because the cluster was scaled down. 3 healthy voters have the data, and storage.retention.whenScaled is Delete.',
-      steps: ['DeleteClaim shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
+    printed: true,
   },
   'after a replacement, the PVC is deleted in the same way': {
     given: observed(members(...three, claimOnly('Replaced'))),
-    says: {
-      kind: 'act',
-      reason: 'DeletingPVC',
-      message:
-        'The operator deletes the PVC of shop-ddddd, because another member has replaced it. 3 healthy voters have the data, and storage.retention.whenReplaced is Delete.',
-      steps: ['DeleteClaim shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
+    mentions: ['storage.retention.whenReplaced'],
   },
   'a PVC stays while too few voters are healthy': {
     given: observed(
@@ -225,23 +156,13 @@ table(leftovers, {
   },
   'a PVC stays while its Pod exists': {
     given: observed(members(...three, former('Scaled', going, noService(), ticket('none'))), nodeIs('d')),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForRemovedPod',
-      message:
-        'Kubernetes has not ended the deleted Pod of shop-ddddd (on node node-d) yet. No other change waits for that.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForRemovedPod', holds: [] },
+    commands: [],
   },
   'the PVC of a learner that never voted is deleted at once, because no write depends on it': {
     given: observed(members(member('a', voter()), member('b', voter(), down()), claimOnly('NeverVoted'))),
-    says: {
-      kind: 'act',
-      reason: 'DeletingPVC',
-      message:
-        'The operator deletes the PVC of shop-ddddd, because it never became a voter. No write depends on the data of a learner, and storage.retention.whenReplaced is Delete.',
-      steps: ['DeleteClaim shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
+    printed: true,
   },
   'the PVC of a learner that never voted stays if the spec retains it': {
     given: observed(keep, members(...three, claimOnly('NeverVoted'))),
@@ -256,12 +177,7 @@ table(leftovers, {
       keep,
       members(member('a', voter()), member('b', voter(), down()), member('d', neverJoined, noPod(), noService())),
     ),
-    says: {
-      kind: 'act',
-      reason: 'DeletingPVC',
-      message: 'The operator deletes the PVC of shop-ddddd, because it never joined etcd. The PVC never held data.',
-      steps: ['DeleteClaim shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'DeletingPVC', steps: ['DeleteClaim shop-ddddd'] },
   },
   'a member that has run had data: its PVC stays, whatever the note says': {
     given: observed(members(...three, claimOnly('NeverJoined'))),

@@ -33,114 +33,53 @@ table(membership, {
   },
   'members that disagree once: possibly a change is on its way': {
     given: observed(disagreeing('shop-bbbbb lists shop-aaaaa (a1)')),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForAgreement',
-      message: 'Not all members answer the same membership list yet: shop-bbbbb lists shop-aaaaa (a1).',
-      next: 'The operator looks again in a moment.',
-      holds: needsOneList,
-    },
+    says: { kind: 'wait', reason: 'WaitingForAgreement', holds: needsOneList },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
   },
   'members that disagree twice stop all changes of the membership': {
     given: observed(disagreeing('shop-bbbbb lists shop-aaaaa (a1)'), since('diverged', 250)),
-    says: {
-      kind: 'stalled',
-      reason: 'MembershipDiverged',
-      message: 'The members do not agree on who is a member: shop-bbbbb lists shop-aaaaa (a1).',
-      next: 'Until they agree, the operator adds, promotes and removes no member.',
-      action:
-        'Compare `kubectl -n prod exec POD -c etcd -- etcdctl member list` of each Pod. If more than half of all voters agree, remove the other voters. If not, first save a snapshot of each member.',
-      holds: needsOneList,
-    },
+    says: { kind: 'stalled', reason: 'MembershipDiverged', holds: needsOneList },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+    commands: ['kubectl -n prod exec POD -c etcd -- etcdctl member list'],
   },
   'a learner of another tool is not removed while members disagree': {
     given: observed(foreign({}), strayFor(60_000), disagreeing('shop-bbbbb lists shop-aaaaa (a1)')),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForAgreement',
-      message: 'Not all members answer the same membership list yet: shop-bbbbb lists shop-aaaaa (a1).',
-      next: 'The operator looks again in a moment.',
-      holds: needsOneList,
-    },
+    says: { kind: 'wait', reason: 'WaitingForAgreement', holds: needsOneList },
   },
 
   'a voter of another tool is reported and stays': {
     given: observed(foreign({ name: 'theirs', isLearner: false })),
-    says: {
-      kind: 'stalled',
-      reason: 'ForeignMember',
-      message: 'Another tool added the voter theirs (f00, http://10.1.2.3:2380).',
-      next: 'Meanwhile the operator adds, promotes and removes no member.',
-      action:
-        'When you no longer need theirs, run `kubectl -n prod exec shop-aaaaa -c etcd -- etcdctl member remove f00`.',
-      holds: ['departures', 'learners', 'scale'],
-    },
+    says: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
+    commands: ['kubectl -n prod exec shop-aaaaa -c etcd -- etcdctl member remove f00'],
+    printed: true,
   },
   'a voter of another tool that never started is also reported: it counts in quorum': {
     given: observed(foreign({ isLearner: false }), strayFor(60_000)),
-    says: {
-      kind: 'stalled',
-      reason: 'ForeignMember',
-      message: 'Another tool added the voter f00 (http://10.1.2.3:2380).',
-      next: 'Meanwhile the operator adds, promotes and removes no member.',
-      action:
-        'When you no longer need f00, run `kubectl -n prod exec shop-aaaaa -c etcd -- etcdctl member remove f00`.',
-      holds: ['departures', 'learners', 'scale'],
-    },
+    says: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
+    printed: true,
   },
   'a learner of another tool that has started is reported: possibly a person moves data': {
     given: observed(foreign({ name: 'theirs' }), strayFor(60_000)),
-    says: {
-      kind: 'stalled',
-      reason: 'ForeignMember',
-      message: 'Another tool added the learner theirs (f00, http://10.1.2.3:2380).',
-      next: 'Meanwhile the operator adds, promotes and removes no member.',
-      action:
-        'When you no longer need theirs, run `kubectl -n prod exec shop-aaaaa -c etcd -- etcdctl member remove f00`.',
-      holds: ['departures', 'learners', 'scale'],
-    },
+    says: { kind: 'stalled', reason: 'ForeignMember', holds: ['departures', 'learners', 'scale'] },
+    printed: true,
   },
 
   'a learner of another tool that has not started gets some time': {
     given: observed(foreign({}), strayFor(29_999)),
-    says: {
-      kind: 'wait',
-      reason: 'ForeignLearner',
-      message:
-        'Another tool added the learner f00 (http://10.1.2.3:2380), which has not started. No other learner can join now.',
-      next: 'The operator removes this learner if it does not start within 30 s.',
-      holds: ['scale'],
-    },
+    says: { kind: 'wait', reason: 'ForeignLearner', holds: ['scale'] },
+    waitsMs: 1,
   },
   'a learner of another tool that does not start in time is removed': {
     given: observed(foreign({}), strayFor(30_000)),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message:
-        'The operator removes the learner f00 (http://10.1.2.3:2380): another tool added it, and it has not started within 30 s.',
-      steps: ['RemoveLearner f00'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner f00'] },
   },
   'it is also removed beside a voter of another tool': {
     given: observed(foreign({}, { id: 'f01', name: 'theirs', isLearner: false }), strayFor(30_000)),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message:
-        'The operator removes the learner f00 (http://10.1.2.3:2380): another tool added it, and it has not started within 30 s.',
-      steps: ['RemoveLearner f00'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner f00'] },
   },
   'without a leader no learner is removed': {
     given: observed(leaderless, foreign({}), strayFor(30_000)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLeader',
-      message:
-        'The operator cannot remove the learner f00 (http://10.1.2.3:2380) yet, because the operator cannot reach the leader, unknown.',
-      holds: ['scale'],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLeader', holds: ['scale'] },
   },
 });
 

@@ -29,10 +29,9 @@ const labelled = withSpec({ pod: { labels: { team: 'a' }, annotations: { note: '
 const notes = { labels: { team: 'a' }, annotations: { note: 'x', [annotations.given]: fieldNames } };
 const withFields = (on: typeof claim | typeof pod): MemberModifier => on(notes);
 
-const says = (names: string, ...targets: readonly string[]) => ({
+const says = (...targets: readonly string[]) => ({
   kind: 'act' as const,
   reason: 'LabelingPVCs',
-  message: `The operator updates labels and annotations of PVCs: ${names}.`,
   steps: targets.map((name) => `ApplyMetadata ${name}`),
 });
 
@@ -46,10 +45,9 @@ const budgetWith =
   (is: typeof inheritedNotes): Modifier =>
   (o) => ({ ...o, budget: { ...o.budget, metadata: { ...o.budget?.metadata, ...is } } });
 
-const others = (names: string, ...targets: readonly string[]) => ({
+const others = (...targets: readonly string[]) => ({
   kind: 'act' as const,
   reason: 'LabelingObjects' as const,
-  message: `The operator updates labels and annotations of ConfigMaps and the PodDisruptionBudget: ${names}.`,
   steps: targets.map((name) => `ApplyMetadata ${name}`),
 });
 
@@ -68,11 +66,11 @@ table(metadata, {
       teamA,
       members(member('a', voter(), withFields(claim)), member('b', voter()), member('c', voter())),
     ),
-    says: says('shop-bbbbb and shop-ccccc', 'shop-bbbbb', 'shop-ccccc'),
+    says: says('shop-bbbbb', 'shop-ccccc'),
   },
   'the PVC of a new member gets them too': {
     given: observed(teamA, members(member('a'))),
-    says: says('shop-aaaaa', 'shop-aaaaa'),
+    says: says('shop-aaaaa'),
   },
   'a label with another value is set right': {
     given: observed(
@@ -85,7 +83,7 @@ table(metadata, {
         ),
       ),
     ),
-    says: says('shop-aaaaa', 'shop-aaaaa'),
+    says: says('shop-aaaaa'),
   },
   'an annotation with another value is set right': {
     given: observed(
@@ -98,11 +96,11 @@ table(metadata, {
         ),
       ),
     ),
-    says: says('shop-aaaaa', 'shop-aaaaa'),
+    says: says('shop-aaaaa'),
   },
   'labels that the spec no longer has are removed': {
     given: observed(members(member('a', voter(), withFields(claim)))),
-    says: says('shop-aaaaa', 'shop-aaaaa'),
+    says: says('shop-aaaaa'),
   },
   'the PVC of a member that is to be removed stays as it is': {
     given: observed(teamA, members(member('a', voter(), latched({ removed: 'Replaced' })))),
@@ -115,38 +113,23 @@ table(metadata, {
   },
   'Pods without the labels get them': {
     given: observed(labelled, members(member('a', voter(), withFields(pod)), member('b', voter()))),
-    says: {
-      kind: 'act',
-      reason: 'LabelingPods',
-      message: 'The operator updates labels and annotations of Pods, without a restart: shop-bbbbb.',
-      steps: ['ApplyMetadata shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-bbbbb'] },
   },
   'labels that the spec no longer has are removed from Pods': {
     given: observed(members(member('a', voter(), withFields(pod)))),
-    says: {
-      kind: 'act',
-      reason: 'LabelingPods',
-      message: 'The operator updates labels and annotations of Pods, without a restart: shop-aaaaa.',
-      steps: ['ApplyMetadata shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-aaaaa'] },
   },
   'ConfigMaps and the PodDisruptionBudget get the labels of all objects, after the Pods': {
     given: observed(inherited, members(member('a', voter(), pod(inheritedNotes)), member('b', held()))),
-    says: {
-      kind: 'act',
-      reason: 'LabelingPods',
-      message: 'The operator updates labels and annotations of Pods, without a restart: shop-bbbbb.',
-      steps: ['ApplyMetadata shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'LabelingPods', steps: ['ApplyMetadata shop-bbbbb'] },
   },
   'ConfigMaps and the PodDisruptionBudget get the labels of all objects': {
     given: observed(inherited, members(member('a', voter(), pod(inheritedNotes)))),
-    says: others('shop-aaaaa-ticket and shop', 'shop-aaaaa-ticket', 'shop'),
+    says: others('shop-aaaaa-ticket', 'shop'),
   },
   'ConfigMaps and the PodDisruptionBudget lose labels that the spec no longer has': {
     given: observed(members(member('a', voter(), ticketWith(inheritedNotes))), budgetWith(inheritedNotes)),
-    says: others('shop-aaaaa-ticket and shop', 'shop-aaaaa-ticket', 'shop'),
+    says: others('shop-aaaaa-ticket', 'shop'),
   },
   'all objects have the labels of all objects': {
     given: observed(

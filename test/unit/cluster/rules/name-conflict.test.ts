@@ -29,25 +29,13 @@ table(nameConflict, {
   },
   'another tool has an object with one of the names': {
     given: observed(taken('owned by Deployment/theirs')),
-    says: {
-      kind: 'stalled',
-      reason: 'NameTaken',
-      message: 'Another object has a name that this cluster needs: Service/shop-client (owned by Deployment/theirs).',
-      action:
-        'If the object is not needed, run `kubectl -n prod delete Service/shop-client`. A new cluster can get another name instead.',
-      holds,
-    },
+    says: { kind: 'stalled', reason: 'NameTaken', holds },
+    commands: ['kubectl -n prod delete Service/shop-client'],
   },
   'all objects belong to an old cluster with the same name: Kubernetes still deletes them': {
     given: observed(taken('owned by EtcdCluster/shop', 'owned by EtcdCluster/shop')),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForOldCluster',
-      message:
-        'The old cluster "shop" is still being deleted. These objects are left: Service/shop-client and Service/shop-peers.',
-      next: 'The new cluster continues when these objects are deleted.',
-      action: 'If this takes minutes, run `kubectl -n prod delete Service/shop-client Service/shop-peers`.',
-      holds,
-    },
+    says: { kind: 'wait', reason: 'WaitingForOldCluster', holds },
+    names: ['shop-peers'],
+    commands: ['kubectl -n prod delete Service/shop-client Service/shop-peers'],
   },
 });

@@ -38,7 +38,6 @@ const replaced = {
   says: {
     kind: 'act' as const,
     reason: 'RemovingSpareMembers',
-    message: 'The operator deletes new members that do not have the storage of the current spec: shop-ddddd.',
     steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
   },
 };
@@ -52,7 +51,6 @@ table(scale, {
     says: {
       kind: 'act',
       reason: 'CreatingMembers',
-      message: 'The operator creates shop-vvvvv and shop-wwwww to grow the cluster to 5 members.',
       steps: ['v', 'w'].flatMap((short) =>
         ['CreateClaim', 'ApplyService', 'CreatePod'].map((kind) => `${kind} ${nameOf(short)}`),
       ),
@@ -63,25 +61,13 @@ table(scale, {
       five,
       members(...three, member('d', noImage, madeBefore(400_000)), member('e', noImage, madeBefore(299_999))),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForMembers',
-      message:
-        'The operator cannot grow the cluster to 5 members yet, because shop-ddddd and shop-eeeee are not ready.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+    names: ['shop-ddddd', 'shop-eeeee'],
   },
   'for five minutes: a person must act': {
     given: observed(five, members(...three, member('d', voter()), member('e', noImage, madeBefore(300_000)))),
-    says: {
-      kind: 'stalled',
-      reason: 'NewMemberStuck',
-      message:
-        'The operator cannot grow the cluster to 5 members yet, because shop-eeeee is not ready: its image cannot be pulled.',
-      next: 'The other members keep running.',
-      action: 'Fix what `status.members` says about new members, or change the spec.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
+    printed: true,
   },
   'the only member can restart instead': {
     given: observed(
@@ -91,15 +77,8 @@ table(scale, {
         member('b', pending('Unschedulable'), madeBefore(300_000)),
       ),
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'NewMemberStuck',
-      message: 'The operator cannot replace shop-aaaaa yet, because shop-bbbbb is not ready: Unschedulable.',
-      next: 'The other members keep running.',
-      action:
-        'Fix what `status.members` says about new members, or change the spec. Or set `rollout.onlyMember: Restart`, which needs no second Pod.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
+    printed: true,
   },
   'a wrong class was corrected': {
     given: observed(five, members(...three, member('d', pending('no volume'), askedFor({ storageClassName: 'fsat' })))),
@@ -111,13 +90,7 @@ table(scale, {
   },
   'another unit is no change': {
     given: observed(five, members(...three, member('d', noImage, askedFor({ size: '8192Mi' })), member('e', noImage))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForMembers',
-      message:
-        'The operator cannot grow the cluster to 5 members yet, because shop-ddddd and shop-eeeee are not ready.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
   },
   'a PVC that is noted as used is never deleted for that': {
     given: observed(
@@ -136,12 +109,7 @@ table(pods, {
       withSpec({ size: 5, resources: { requests: { cpu: '1' } } }),
       members(...three, member('d', pending('Unschedulable'))),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RecreatingPods',
-      message: 'The spec has changed, so the operator replaces Pods that do not run: shop-ddddd.',
-      steps: ['DeletePod shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-ddddd'] },
   },
   'a new member that is ready joins with the spec of the others': {
     given: observed(

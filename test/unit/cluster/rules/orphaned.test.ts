@@ -16,7 +16,6 @@ describe('cascade=orphan', () => {
   const adopted = {
     kind: 'act',
     reason: 'Adopting',
-    message: 'The operator takes over members of the old cluster: shop-ppppp and shop-qqqqq.',
     steps: ['AdoptClaim shop-ppppp', 'AdoptClaim shop-qqqqq', 'AdoptPod shop-ppppp', 'AdoptPod shop-qqqqq'],
   } as const;
 
@@ -27,12 +26,8 @@ describe('cascade=orphan', () => {
     },
     'also where bootstrap.retainedClaims is Ignore: only PVCs without a Pod are ignored': {
       given: observed(unborn, says('Ignore'), leaves(...everything, left('Claim', 'z', { latch: ran('c9') }))),
-      says: {
-        ...adopted,
-        message:
-          'The operator takes over members of the old cluster: shop-ppppp and shop-qqqqq. Not taken over: pvc/shop-zzzzz (of another cluster).',
-        reason: 'Adopting',
-      },
+      says: { ...adopted, reason: 'Adopting' },
+      printed: true,
     },
     'a member whose PVC and Pod are being deleted is taken over': {
       given: observed(
@@ -48,12 +43,8 @@ describe('cascade=orphan', () => {
     },
     'a PVC that is being deleted, and that no Pod protects, is not taken over': {
       given: observed(unborn, leaves(...everything, left('Claim', 'r', { deleting: true }))),
-      says: {
-        ...adopted,
-        message:
-          'The operator takes over members of the old cluster: shop-ppppp and shop-qqqqq. Not taken over: pvc/shop-rrrrr (being deleted).',
-        reason: 'Adopting',
-      },
+      says: { ...adopted, reason: 'Adopting' },
+      names: ['shop-ppppp', 'shop-qqqqq', 'shop-rrrrr'],
     },
     'a member is taken over if its removal was only planned': {
       given: observed(
@@ -68,44 +59,22 @@ describe('cascade=orphan', () => {
         members(member('p', latch(ran('c1'))), member('q', noPod(), latch(ran('c1')))),
         leaves(...pods('q')),
       ),
-      says: {
-        kind: 'act',
-        reason: 'Adopting',
-        message: 'The operator takes over members of the old cluster: shop-qqqqq.',
-        steps: ['AdoptPod shop-qqqqq'],
-      },
+      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptPod shop-qqqqq'] },
     },
     'with storage in memory, the Pods have the cluster ID': {
       given: observed(unborn, inMemory, leaves(left('Pod', 'p', { latch: ran('c1') }))),
-      says: {
-        kind: 'act',
-        reason: 'Adopting',
-        message: 'The operator takes over members of the old cluster: shop-ppppp.',
-        steps: ['AdoptPod shop-ppppp'],
-      },
+      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptPod shop-ppppp'] },
     },
     'Pods stay untouched if their PVCs have no cluster ID': {
       given: observed(unborn, leaves(left('Claim', 'p', { latch: {} }), ...pods('p'))),
-      says: {
-        kind: 'stalled',
-        reason: 'RetainedPVCs',
-        message:
-          'The new cluster does not start: the operator cannot take over what the old cluster left: pvc/shop-ppppp (never started) and pod/shop-ppppp (never started).',
-        action:
-          'To start with an empty cluster, run `kubectl -n prod delete pod/shop-ppppp`, and set spec.bootstrap.retainedClaims to Ignore.',
-        holds: all,
-      },
+      says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
+      names: ['shop-ppppp'],
+      commands: ['kubectl -n prod delete pod/shop-ppppp'],
     },
     'deleted Pods are not taken over': {
       given: observed(unborn, leaves(...claims('p'), left('Pod', 'p', { deleting: true }))),
-      says: {
-        kind: 'wait',
-        reason: 'WaitingForOldCluster',
-        message: 'The old cluster "shop" is still being deleted. These objects are left: pod/shop-ppppp.',
-        next: 'The new cluster continues when these objects are deleted.',
-        action: 'If this takes minutes, run `kubectl -n prod delete pod/shop-ppppp`.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      names: ['shop-ppppp'],
     },
   });
 

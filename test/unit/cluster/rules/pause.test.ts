@@ -17,36 +17,22 @@ table(pause, {
   },
   'paused by the spec': {
     given: observed(withSpec({ paused: true })),
-    says: {
-      kind: 'wait',
-      reason: 'Paused',
-      message: 'The cluster is paused: the operator changes nothing and repairs nothing.',
-      action: 'To continue, set spec.paused to false.',
-      holds: all,
-    },
+    says: { kind: 'wait', reason: 'Paused', holds: all },
+    mentions: ['spec.paused'],
+    commands: [],
   },
   'paused without quorum': {
     given: observed(withSpec({ paused: true }), withoutQuorum),
-    says: {
-      kind: 'wait',
-      reason: 'Paused',
-      message: 'The cluster accepts no writes, and the operator does not repair it, because the cluster is paused.',
-      action: 'To continue, set spec.paused to false.',
-      holds: all,
-    },
+    says: { kind: 'wait', reason: 'Paused', holds: all },
+    commands: [],
+    printed: true,
   },
   'an annotation that says no': {
     given: observed(withMetadata({ annotations: { 'etcdoperator.dev/paused': 'false' } })),
   },
   'paused by an annotation, in whatever word': {
     given: observed(withMetadata({ annotations: { 'etcdoperator.dev/paused': 'yes' } })),
-    says: {
-      kind: 'wait',
-      reason: 'Paused',
-      message: 'The cluster is paused: the operator changes nothing and repairs nothing.',
-      action:
-        'To continue, run `kubectl -n prod annotate etcdclusters.etcdoperator.dev/shop etcdoperator.dev/paused-`.',
-      holds: all,
-    },
+    says: { kind: 'wait', reason: 'Paused', holds: all },
+    commands: ['kubectl -n prod annotate etcdclusters.etcdoperator.dev/shop etcdoperator.dev/paused-'],
   },
 });

@@ -12,12 +12,7 @@ table(peerURLs, {
   'all listen where they are listed': { given: observed() },
   'a member has restarted with https': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), secure))),
-    says: {
-      kind: 'act',
-      reason: 'UpdatingMemberURL',
-      message: 'The operator changes the URL of shop-ccccc in etcd to https://shop-ccccc.prod.svc.cluster.local:2380.',
-      steps: ['UpdateMember shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'UpdatingMemberURL', steps: ['UpdateMember shop-ccccc'] },
   },
   'a learner keeps its URL, because old versions of etcd would make it a voter': {
     given: observed(members(member('a', voter()), member('b', voter()), member('c', learner(), secure))),

@@ -32,48 +32,33 @@ const noNode: MemberModifier = (m) => {
 
 const refused = (plan: string) => (o: Observed) => ({ ...o, refused: { plan, message: 'exceeded quota' } });
 const one = [withSpec({ size: 1 }), withStatus({ bootstrap: { ...firstMembers, size: 1, members: ['shop-aaaaa'] } })];
-const making = (name: string, steps: readonly string[]) => ({
-  says: {
-    kind: 'act' as const,
-    reason: 'MakingRoom',
-    message: `The operator deletes the Pods of new members, because shop-aaaaa possibly needs their place: ${name}.`,
-    steps,
-  },
+const making = (steps: readonly string[]) => ({
+  says: { kind: 'act' as const, reason: 'MakingRoom', steps },
 });
 
 table(pods, {
   'the only member finds no node, and a new member is on its node: only the Pod of the new member is deleted': {
     given: observed(...one, members(member('a', voter(), noNode), member('b', held())), withoutQuorum),
-    ...making('shop-bbbbb', ['DeletePod shop-bbbbb']),
+    ...making(['DeletePod shop-bbbbb']),
   },
   'a new member that has no node yet would be next': {
     given: observed(...one, members(member('a', voter(), noNode), member('b', noNode)), withoutQuorum),
-    ...making('shop-bbbbb', ['DeletePod shop-bbbbb']),
+    ...making(['DeletePod shop-bbbbb']),
   },
   'the quota has no room for the Pod of a known member': {
     given: observed(
       members(member('a', voter(), noPod()), member('b', voter()), member('c', voter()), member('d', held())),
       refused('CreatingPods'),
     ),
-    ...making('shop-ddddd', ['DeletePod shop-ddddd']),
+    ...making(['DeletePod shop-ddddd']),
   },
   'known members come first, and the new member waits for them': {
     given: observed(...one, members(member('a', voter(), noPod()), member('b', noPod())), withoutQuorum),
-    says: {
-      kind: 'act',
-      reason: 'CreatingPods',
-      message: 'The operator creates missing Pods, with the same PVCs as before: shop-aaaaa.',
-      steps: ['CreatePod shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-aaaaa'] },
   },
   'the new member gets its Pod back when every known member has a node': {
     given: observed(...one, members(member('a', voter()), member('b', noPod()))),
-    says: {
-      kind: 'act',
-      reason: 'CreatingPods',
-      message: 'The operator creates Pods of new members: shop-bbbbb.',
-      steps: ['CreatePod shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
   },
   'a member with a ticket has possibly started, so it keeps its Pod': {
     given: observed(
@@ -103,14 +88,8 @@ table(scale, {
       withSpec({ size: 5 }),
       members(member('a', voter()), member('b', voter()), member('c', voter(), noNode)),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForVoters',
-      message:
-        'The operator cannot grow the cluster to 5 members yet, because shop-ccccc is not healthy: Unschedulable.',
-      next: 'New members would possibly take the place that a known member needs.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-ccccc'],
   },
 });
 

@@ -29,12 +29,7 @@ table(pods, {
   },
   'a missing Pod is created, with the PVC of the member': {
     given: observed(members(member('a', voter()), member('b', voter(), noPod()), member('c', voter()))),
-    says: {
-      kind: 'act',
-      reason: 'CreatingPods',
-      message: 'The operator creates missing Pods, with the same PVCs as before: shop-bbbbb.',
-      steps: ['CreatePod shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
   },
   'all Pods are created at once, without a quorum': {
     given: observed(
@@ -44,8 +39,6 @@ table(pods, {
     says: {
       kind: 'act',
       reason: 'CreatingPods',
-      message:
-        'The operator creates missing Pods, with the same PVCs as before: shop-aaaaa, shop-bbbbb and shop-ccccc.',
       steps: ['a', 'b', 'c'].flatMap((short) => [`WriteTicket ${nameOf(short)}`, `CreatePod ${nameOf(short)}`]),
     },
   },
@@ -64,23 +57,13 @@ table(pods, {
         member('b', voter(), pod({ finished: true }), down('Evicted')),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'DeletingEndedPod',
-      message:
-        'The Pod of shop-aaaaa has ended (Evicted: The node was low on resource: memory). The operator replaces the Pod.',
-      steps: ['DeletePod shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'DeletingEndedPod', steps: ['DeletePod shop-aaaaa'] },
   },
   'no new Pod is created while the old Pod is terminating': {
     given: observed(members(terminating('a'), member('b', voter())), nodeIs('a')),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForDeletedPods',
-      message: 'Deleted Pods are still terminating: shop-aaaaa.',
-      next: 'The operator then creates new Pods.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    names: ['shop-aaaaa'],
+    commands: [],
   },
   'Pods on a dead node stay, because they could still run: the user must decide': {
     given: observed(
@@ -88,37 +71,21 @@ table(pods, {
       nodeIs('a', { ready: false }),
       nodeIs('b'),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForDeletedPods',
-      message: 'Deleted Pods are still terminating: shop-aaaaa and shop-bbbbb.',
-      next: 'Pods stay until node node-a answers again: their processes could still run.',
-      action:
-        'Only if the machine is switched off for good, run `kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
+    printed: true,
   },
   'Kubernetes removes the Pods of a deleted node': {
     given: observed(members(terminating('a'), member('b', voter())), nodeIs('a', { gone: true, ready: false })),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForDeletedPods',
-      message: 'Deleted Pods are still terminating: shop-aaaaa.',
-      next: 'The operator then creates new Pods.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    names: ['shop-aaaaa'],
+    commands: [],
   },
   'the operator is not allowed to read Nodes: the user must check the node': {
     given: observed(members(terminating('a'), member('b', voter()))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForDeletedPods',
-      message: 'Deleted Pods are still terminating: shop-aaaaa.',
-      next: 'If this stays, node node-a is probably down.',
-      action:
-        'Only if the machine is switched off for good, run `kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForDeletedPods', holds: [] },
+    commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
+    printed: true,
   },
   'terminating Pods of members that do not return hold up nothing': {
     given: observed(
@@ -155,12 +122,7 @@ table(pods, {
   },
   'a member whose removal was only planned gets its Pod: it is possibly still a voter': {
     given: observed(members(member('a', voter(), latched({ removed: 'Replaced' }), noPod())), withoutQuorum),
-    says: {
-      kind: 'act',
-      reason: 'CreatingPods',
-      message: 'The operator creates missing Pods, with the same PVCs as before: shop-aaaaa.',
-      steps: ['CreatePod shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-aaaaa'] },
   },
   'no Pod on a PVC that is being deleted': {
     given: observed(members(member('a', voter(), noPod(), claim({ deleting: true })))),
@@ -173,12 +135,7 @@ table(pods, {
   },
   'a new member that lost its Pod gets another Pod': {
     given: observed(members(member('a', voter()), member('b', noPod()))),
-    says: {
-      kind: 'act',
-      reason: 'CreatingPods',
-      message: 'The operator creates Pods of new members: shop-bbbbb.',
-      steps: ['CreatePod shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'CreatingPods', steps: ['CreatePod shop-bbbbb'] },
   },
   'failing Pods get the new spec': {
     given: observed(
@@ -188,12 +145,7 @@ table(pods, {
         member('d', held(), pod({ podHash: 'earlier' })),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RecreatingPods',
-      message: 'The spec has changed, so the operator replaces Pods that do not run: shop-bbbbb and shop-ddddd.',
-      steps: ['DeletePod shop-bbbbb', 'DeletePod shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-bbbbb', 'DeletePod shop-ddddd'] },
   },
   'a failing Pod keeps its spec while another member runs the same spec': {
     given: observed(
@@ -211,12 +163,7 @@ table(pods, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'act',
-      reason: 'RecreatingPods',
-      message: 'The spec has changed, so the operator replaces Pods that do not run: shop-aaaaa and shop-bbbbb.',
-      steps: ['DeletePod shop-aaaaa', 'DeletePod shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-aaaaa', 'DeletePod shop-bbbbb'] },
   },
   'Pods that run, have the current spec, or protect a deleted PVC are not replaced': {
     given: observed(

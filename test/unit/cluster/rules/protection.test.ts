@@ -18,25 +18,14 @@ table(protection, {
   },
   'the policy is not installed': {
     given: observed(asked, is('absent')),
-    says: {
-      kind: 'wait',
-      reason: 'ProtectionMissing',
-      message:
-        'The cluster is not protected against deletion: the ValidatingAdmissionPolicy of the operator or its binding is not installed.',
-      action:
-        'Install the policy: run `kubectl apply -k manifests/policy`, or set deletionProtection.enabled=true in the Helm chart.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'ProtectionMissing', holds: [] },
+    commands: ['kubectl apply -k manifests/policy'],
   },
   'the operator is not allowed to read the policy': {
     given: observed(asked, is('unknown')),
-    says: {
-      kind: 'wait',
-      reason: 'ProtectionUnknown',
-      message: 'Deletion protection is unknown: the operator is not allowed to read ValidatingAdmissionPolicies.',
-      action:
-        'Check it: `kubectl get validatingadmissionpolicy,validatingadmissionpolicybinding -l etcdoperator.dev/policy=deletion-protection`.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'ProtectionUnknown', holds: [] },
+    commands: [
+      'kubectl get validatingadmissionpolicy,validatingadmissionpolicybinding -l etcdoperator.dev/policy=deletion-protection',
+    ],
   },
 });

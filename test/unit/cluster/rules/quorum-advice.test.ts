@@ -27,26 +27,12 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForQuorum',
-      message: 'The cluster accepts no writes while members start: shop-bbbbb and shop-ccccc.',
-      next: 'The cluster works again as soon as 2 of 3 members answer.',
-      action: 'Fix what keeps shop-bbbbb from starting: `status.members` says what.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    printed: true,
   },
   'the operator has no certificate': {
     given: observed(members(...['a', 'b', 'c'].map((short) => member(short, voter(), uses, locked))), withoutQuorum),
-    says: {
-      kind: 'stalled',
-      reason: 'Unreachable',
-      message:
-        'The operator reaches no member: Secret shop-operator-tls does not exist. Clients are probably not affected.',
-      next: 'The operator issues another certificate. If its CA was lost too, members must first restart with another CA.',
-      action:
-        'If this lasts for ten minutes, delete the Pods of the members, one after another. Wait until each new Pod runs.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'Unreachable', holds: needsQuorum },
+    mentions: ['shop-operator-tls'],
   },
 });

@@ -29,14 +29,7 @@ import { table } from '../../../support/rule-table.ts';
 const lostVolume = claim({ volumeGone: true });
 const asksForUser = running({ linearizable: false, asksForUser: true });
 
-const asksForUserEverywhere = {
-  kind: 'stalled',
-  reason: 'AuthenticationOn',
-  message:
-    'The operator can neither see nor change the cluster: authentication is on in etcd. Clients are probably not affected.',
-  action: 'Turn authentication off: `kubectl -n prod exec shop-aaaaa -- etcdctl --user root:PASSWORD auth disable`.',
-  holds: needsQuorum,
-} as const;
+const asksForUserEverywhere = { kind: 'stalled', reason: 'AuthenticationOn', holds: needsQuorum } as const;
 
 const refused = (): MemberModifier => (m) => ({
   ...m,
@@ -70,25 +63,16 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForQuorum',
-      message: 'The cluster accepts no writes while members start: shop-bbbbb and shop-ccccc.',
-      next: 'The cluster works again as soon as 2 of 3 members answer.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    mentions: ['2 of 3'],
   },
   'quorum is lost when no node takes the Pods for five minutes': {
     given: observed(members(member('a', voter()), waitsForNode('b'), waitsForNode('c')), withoutQuorum),
-    says: {
-      kind: 'stalled',
-      reason: 'QuorumLost',
-      message:
-        'The cluster accepts no writes: quorum is lost. 2 of 3 members do not answer: shop-bbbbb and shop-ccccc.',
-      next: 'The cluster works again as soon as 2 of 3 members answer. The operator deletes nothing.',
-      action: 'Fix what keeps members down: `status.members` says what.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    mentions: ['2 of 3'],
+    commands: [],
   },
   'quorum is lost when too many members ended, and none is starting': {
     given: observed(
@@ -99,15 +83,9 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'QuorumLost',
-      message:
-        'The cluster accepts no writes: quorum is lost. 2 of 3 members do not answer: shop-bbbbb and shop-ccccc.',
-      next: 'The cluster works again as soon as 2 of 3 members answer. The operator deletes nothing.',
-      action: 'Fix what keeps members down: `status.members` says what.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    commands: [],
   },
   'an election is a wait, not a lost quorum': {
     given: observed(
@@ -118,15 +96,8 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLeader',
-      message: 'The cluster accepts no writes until its members have elected a leader.',
-      next: 'An election takes about a second.',
-      action:
-        'If this takes longer than a minute, find what blocks port 2380 between the Pods: a NetworkPolicy (`kubectl -n prod get networkpolicies`), or DNS.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'wait', reason: 'WaitingForLeader', holds: needsQuorum },
+    commands: ['kubectl -n prod get networkpolicies'],
   },
   'with storage in memory, the message warns not to delete Pods': {
     given: observed(
@@ -138,15 +109,9 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'QuorumLost',
-      message:
-        'The cluster accepts no writes: quorum is lost. 2 of 3 members do not answer: shop-aaaaa and shop-bbbbb.',
-      next: 'The cluster works again as soon as 2 of 3 members answer. The operator deletes nothing.',
-      action: 'Fix what keeps members down: `status.members` says what. Delete no Pod: the data is in its memory.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    commands: [],
+    printed: true,
   },
   'members that run but do not answer: only the operator is cut off': {
     given: observed(
@@ -157,15 +122,8 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'Unreachable',
-      message:
-        'The operator reaches no member, but shop-aaaaa, shop-bbbbb and shop-ccccc run. Clients are probably not affected.',
-      action:
-        'Find why port 2379 of the Pods does not answer: a NetworkPolicy (`kubectl -n prod get networkpolicies`), a missing route, or very busy nodes.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'Unreachable', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'members that end the connection because of TLS: clients have the same problem': {
     given: observed(
@@ -181,20 +139,14 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'TLSFailed',
-      message:
-        'Clients probably cannot connect. TLS fails with shop-aaaaa: status at 10.0.0.1: certificate has expired.',
-      next: 'The operator tries again at every look.',
-      action:
-        'Look for "rejected connection" in the log: `kubectl -n prod logs shop-aaaaa`. Then correct the Secrets that `spec.tls` names.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'TLSFailed', holds: needsQuorum },
+    names: ['shop-aaaaa'],
+    commands: ['kubectl -n prod logs shop-aaaaa'],
   },
   'members that ask for a user': {
     given: observed(members(...['a', 'b', 'c'].map((short) => member(short, voter(), asksForUser))), withoutQuorum),
     says: asksForUserEverywhere,
+    commands: ['kubectl -n prod exec shop-aaaaa -- etcdctl --user root:PASSWORD auth disable'],
   },
   'newer members that refuse even the status': {
     given: observed(
@@ -214,15 +166,10 @@ table(quorum, {
       nodeIs('a', { ready: false }),
       nodeIs('b', { gone: true, ready: false }),
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'QuorumLost',
-      message:
-        'The cluster accepts no writes: quorum is lost. 2 of 3 members do not answer: shop-aaaaa and shop-bbbbb.',
-      next: 'The cluster works again as soon as 2 of 3 members answer. The operator deletes nothing.',
-      action: `Fix what keeps members down: \`status.members\` says what. Only if shop-aaaaa and shop-bbbbb never come back, run ${continueWith('a', 'b')}.`,
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+    mentions: ['2 of 3'],
+    commands: [continueWith('a', 'b')],
   },
   'members with failing probes do not count as running': {
     given: observed(
@@ -232,71 +179,45 @@ table(quorum, {
       ),
       withoutQuorum,
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForQuorum',
-      message: 'The cluster accepts no writes while members start: shop-aaaaa and shop-bbbbb.',
-      next: 'The cluster works again as soon as 2 of 2 members answer.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+    mentions: ['2 of 2'],
   },
   'a member that refuses connections is starting or stopping': {
     given: observed(members(member('a', voter(), refused())), withoutQuorum),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForQuorum',
-      message: 'The cluster accepts no writes while members start: shop-aaaaa.',
-      next: 'The cluster works again as soon as its only member answers.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-aaaaa'],
   },
   'a Pod that is being deleted is replaced': {
     given: threeWith(member('c', voter(), pod({ deleting: true }))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForQuorum',
-      message: 'The cluster accepts no writes while members start: shop-ccccc.',
-      next: 'The cluster works again as soon as 2 of 3 members answer.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-ccccc'],
+    mentions: ['2 of 3'],
   },
   'a Pod that is being deleted on a dead node is not replaced': {
     given: nodeIs('c', { ready: false })(threeWith(member('c', voter(), unreachable(), pod({ deleting: true })))),
-    says: {
-      kind: 'stalled',
-      reason: 'QuorumLost',
-      message:
-        'The cluster accepts no writes: quorum is lost. 3 of 3 members do not answer: shop-aaaaa, shop-bbbbb and shop-ccccc.',
-      next: 'The cluster works again as soon as 2 of 3 members answer. The operator deletes nothing.',
-      action: 'Fix what keeps members down: `status.members` says what.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    mentions: ['3 of 3', '2 of 3'],
+    commands: [],
   },
   'with one lost volume of three, the cluster can recover': {
     given: observed(
       members(member('a', voter(), noPod()), member('b', voter(), down()), member('c', voter(), noPod(), lostVolume)),
       withoutQuorum,
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForQuorum',
-      message: 'The cluster accepts no writes while members start: shop-aaaaa.',
-      next: 'The cluster works again as soon as 2 of 3 members answer.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-aaaaa'],
+    mentions: ['2 of 3'],
   },
   'a removed member does not count as a voter': {
     given: observed(
       members(member('a', voter(), down()), member('d', latched({ removed: 'Scaled' }), noPod())),
       withoutQuorum,
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'QuorumLost',
-      message: 'The cluster accepts no writes: quorum is lost. shop-aaaaa: etcd ended with code 1 (Error).',
-      next: 'The cluster works again as soon as its only member answers. The operator deletes nothing.',
-      action: 'Fix what keeps members down: `status.members` says what.',
-      holds: needsQuorum,
-    },
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa'],
+    mentions: ['etcd ended with code 1'],
+    commands: [],
   },
 });

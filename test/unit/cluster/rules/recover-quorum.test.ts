@@ -288,8 +288,7 @@ describe('the last snapshot', () => {
   });
 
   const begun = (...modifiers: readonly Modifier[]) =>
-    said(
-      restoreInPlace,
+    restoreInPlace.decide(
       cluster(
         ['lost', 'lost', 'lost'],
         withStatus({ restore: { bootstrap } }),
@@ -299,7 +298,7 @@ describe('the last snapshot', () => {
     );
 
   test('stays the one that was chosen, also if the operator cannot list snapshots any more', () => {
-    expect(begun()?.message).not.toContain('No EtcdOperation asks');
+    expect(begun()?.message).toMatchSnapshot();
   });
 
   test('replaces the data only when the certificates of the restored member exist', () => {
@@ -311,18 +310,13 @@ describe('the last snapshot', () => {
 
   test('gives way to an EtcdOperation, which names another one', () => {
     const asked: Modifier = (o) => ({ ...o, restoreAsked: { operation: 'back', restore: fromSnapshot } });
-    expect(begun(asked)?.steps).toEqual(['RecordRestore none']);
+    expect(begun(asked)).toEqual(expect.objectContaining({ steps: [{ kind: 'RecordRestore' }] }));
   });
 });
 
 table(recoverQuorum, {
   'the spec decides where all others are lost for good': {
     given: cluster(twoLost, decides('30m')),
-    says: {
-      kind: 'act',
-      reason: 'RecoveringQuorum',
-      message: 'Quorum is lost. The cluster continues with the data of shop-bbbbb.',
-      steps: ['ReplaceData shop-vvvvv'],
-    },
+    says: { kind: 'act', reason: 'RecoveringQuorum', steps: ['ReplaceData shop-vvvvv'] },
   },
 });

@@ -58,83 +58,43 @@ const withPod = (m: Member, changes: Partial<RestorePodFacts> = {}): Member => (
 });
 
 const holds = rulesWithout(['running members']);
-const next = 'The first member then starts.';
 
 table(rule, {
   'a cluster without a snapshot starts in another way': { given: observed(beingBorn(member('a'))) },
   'first the PVC, with a note that keeps the member from starting': {
     given: born(),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates the PVC of the first member, shop-aaaaa.',
-      next: 'The PVC then gets the data of the snapshot.',
-      steps: ['CreateClaim shop-aaaaa', 'ApplyService shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: ['CreateClaim shop-aaaaa', 'ApplyService shop-aaaaa'] },
   },
   'then the Pod that restores': {
     given: born(waiting),
-    says: {
-      kind: 'act',
-      reason: 'RestoringSnapshot',
-      message: 'The PVC shop-aaaaa gets the data of the snapshot.',
-      steps: ['CreateRestorePod shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['CreateRestorePod shop-aaaaa'] },
   },
   'no member starts meanwhile': {
     given: born(withPod(waiting)),
-    says: {
-      kind: 'wait',
-      reason: 'RestoringSnapshot',
-      message: 'The PVC shop-aaaaa gets the data of the snapshot.',
-      next,
-      holds,
-    },
+    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+    names: ['shop-aaaaa'],
   },
   'an edit of the spec begins again': {
     given: born(withPod(waiting, { podHash: 'other' })),
-    says: {
-      kind: 'act',
-      reason: 'RestoringSnapshot',
-      message: 'The spec has changed, so the restore begins again.',
-      steps: ['DeleteRestorePod shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
   },
   'a PVC without a volume follows the storage of the spec': {
     given: born(withPod(claim({ phase: 'Pending', storageHash: 'other' })(waiting))),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message:
-        'The storage in the spec has changed, and the PVC shop-aaaaa has no volume yet. The operator creates the PVC again.',
-      steps: ['DeleteRestorePod shop-aaaaa', 'DeleteClaim shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: ['DeleteRestorePod shop-aaaaa', 'DeleteClaim shop-aaaaa'] },
   },
   'a PVC with a volume stays': {
     given: born(withPod(claim({ phase: 'Bound', storageHash: 'other' })(waiting))),
-    says: {
-      kind: 'wait',
-      reason: 'RestoringSnapshot',
-      message: 'The PVC shop-aaaaa gets the data of the snapshot.',
-      next,
-      holds,
-    },
+    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
   },
   'the snapshot is noted when the data is there': {
     given: born(withPod(waiting, { state: 'done', manifest: 'nightly.json' })),
-    says: {
-      kind: 'act',
-      reason: 'RestoringSnapshot',
-      message: 'The PVC shop-aaaaa has the data of the snapshot.',
-      steps: ['Latch shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['Latch shop-aaaaa'] },
   },
   'the member starts alone, and with a ticket that never starts it empty': {
     given: born(member('a', held(), restored)),
     says: {
       kind: 'act',
       reason: 'StartingMembers',
-      message: 'The operator starts shop-aaaaa with the data of the snapshot.',
       steps: ['RecordBootstrap shop-aaaaa', 'Latch shop-aaaaa', 'WriteTicket shop-aaaaa', 'TouchPod shop-aaaaa'],
     },
   },
@@ -149,15 +109,12 @@ test('the restored member uses TLS from its first start: with users in its data,
 
 describe('while the node of the Pod that restores does not answer', () => {
   const silent = { gone: false, ready: false, cordoned: false };
-  const action =
-    'Only if the machine is switched off for good, run `kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`.';
+  const taint = 'kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute';
 
-  test.each([
-    [false, 'The restore to the PVC shop-aaaaa waits for node node-a, which does not answer.'],
-    [true, 'An earlier Pod that restored to the PVC shop-aaaaa is terminating.'],
-  ])('the status says so, and how to continue: deleting %s', (deleting, message) => {
+  test.each([false, true])('the status says so, and how to continue: deleting %s', (deleting) => {
     const o = { ...born(withPod(waiting, { node: 'node-a', deleting })), nodes: { 'node-a': silent } };
-    expect(said(rule, o)).toMatchObject({ kind: 'wait', message, action });
+    expect(rule.decide(o)).toMatchObject({ kind: 'wait', action: expect.stringContaining(taint) });
+    expect(rule.decide(o)?.message).toMatchSnapshot();
   });
 });
 
@@ -172,13 +129,10 @@ test('a PVC that got only a part of the data is deleted: no member can use it', 
 });
 
 test('beside old PVCs, the action says how to start with the snapshot', () => {
-  const asked = said(
-    retained,
+  const asked = retained.decide(
     observed(unborn, leaves(...claims('q')), withSpec({ bootstrap: { restore: fromSnapshot } })),
   );
-  expect(asked?.action).toBe(
-    'To start with the snapshot beside the PVCs, set spec.bootstrap.retainedClaims to Ignore. To continue with the old data, set it to Adopt and remove spec.bootstrap.restore.',
-  );
+  expect(asked?.action).toContain('spec.bootstrap.restore');
 });
 
 test('the volume of an old member is only read, and its data starts alone on a copy', () => {

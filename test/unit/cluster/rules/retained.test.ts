@@ -25,38 +25,22 @@ describe('without bootstrap.retainedClaims', () => {
   table(retained, {
     'PVCs that no member ever used are deleted': {
       given: observed(unborn, leaves(unused('q'), ...claims('r'))),
-      says: {
-        kind: 'act',
-        reason: 'DeletingUnusedPVCs',
-        message: 'The operator deletes PVCs that an old cluster left, and that no member ever used: shop-qqqqq.',
-        steps: ['DeleteClaim shop-qqqqq'],
-      },
+      says: { kind: 'act', reason: 'DeletingUnusedPVCs', steps: ['DeleteClaim shop-qqqqq'] },
     },
     'a PVC that another tool created, or that still has a Pod, is not deleted': {
       given: observed(unborn, leaves(left('Claim', 'q', { latch: {} }), unused('r'), owned('r'))),
-      says: {
-        kind: 'wait',
-        reason: 'WaitingForOldCluster',
-        message: 'The old cluster "shop" is still being deleted. These objects are left: pod/shop-rrrrr.',
-        next: 'The new cluster continues when these objects are deleted.',
-        action: 'If this takes minutes, run `kubectl -n prod delete pod/shop-rrrrr`.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      names: ['shop-rrrrr'],
+      commands: ['kubectl -n prod delete pod/shop-rrrrr'],
     },
     'there was no old cluster': {
       given: observed(unborn),
     },
     'PVCs of an old cluster stop the creation: the user must choose': {
       given: observed(unborn, leaves(...claims('q'))),
-      says: {
-        kind: 'stalled',
-        reason: 'RetainedPVCs',
-        message:
-          'The new cluster does not start: an old cluster with the same name left PVCs, possibly with data: shop-qqqqq.',
-        action:
-          'To continue with the old data, set spec.bootstrap.retainedClaims to Adopt. To start with an empty cluster beside the PVCs, set it to Ignore.',
-        holds: all,
-      },
+      says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
+      names: ['shop-qqqqq'],
+      commands: [],
     },
     'a creation that has begun continues': {
       given: observed(
@@ -70,38 +54,20 @@ describe('without bootstrap.retainedClaims', () => {
     },
     'Pods of the old cluster: Kubernetes deletes them first': {
       given: observed(unborn, leaves(owned('q'), owned('r', { deleting: true }))),
-      says: {
-        kind: 'wait',
-        reason: 'WaitingForOldCluster',
-        message:
-          'The old cluster "shop" is still being deleted. These objects are left: pod/shop-qqqqq and pod/shop-rrrrr.',
-        next: 'The new cluster continues when these objects are deleted.',
-        action: 'If this takes minutes, run `kubectl -n prod delete pod/shop-qqqqq pod/shop-rrrrr`.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      names: ['shop-qqqqq', 'shop-rrrrr'],
+      commands: ['kubectl -n prod delete pod/shop-qqqqq pod/shop-rrrrr'],
     },
     'PVCs that are being deleted: the new cluster waits': {
       given: observed(unborn, leaves(left('Claim', 'q', { deleting: true }), ...claims('r'))),
-      says: {
-        kind: 'wait',
-        reason: 'WaitingForOldCluster',
-        message: 'The old cluster "shop" is still being deleted. These objects are left: pvc/shop-qqqqq.',
-        next: 'The new cluster continues when these objects are deleted.',
-        action: 'If this takes minutes, run `kubectl -n prod delete pvc/shop-qqqqq`.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      names: ['shop-qqqqq'],
+      commands: ['kubectl -n prod delete pvc/shop-qqqqq'],
     },
     'the status was lost during the creation: the user must create the cluster again': {
       given: observed(unborn, members({ ...member('a', noPod()), latch: { version: '3.6.16' } })),
-      says: {
-        kind: 'stalled',
-        reason: 'StatusLost',
-        message:
-          'The status was lost while the cluster was being created, so the operator cannot continue. No client has written data yet.',
-        action:
-          'Run `kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa`, and create the cluster again.',
-        holds: all,
-      },
+      says: { kind: 'stalled', reason: 'StatusLost', holds: all },
+      commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa'],
     },
     'the status was lost after the creation: the PVCs have the cluster ID': {
       given: observed(
@@ -134,7 +100,6 @@ describe('bootstrap.retainedClaims: Adopt', () => {
       says: {
         kind: 'act',
         reason: 'Adopting',
-        message: 'The operator takes over members of the old cluster: shop-ppppp, shop-qqqqq and shop-rrrrr.',
         steps: ['AdoptClaim shop-ppppp', 'AdoptClaim shop-qqqqq', 'AdoptClaim shop-rrrrr'],
       },
     },
@@ -144,15 +109,9 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         says('Adopt'),
         leaves(left('Claim', 'p', { latch: { ...ran('c1'), removed: 'Superseded' } })),
       ),
-      says: {
-        kind: 'stalled',
-        reason: 'RetainedPVCs',
-        message:
-          'The new cluster does not start: the operator cannot take over what the old cluster left: pvc/shop-ppppp (other data has replaced its data).',
-        action:
-          'To continue with the old data, run `kubectl -n prod annotate pvc shop-ppppp etcdoperator.dev/removed-`. To start with an empty cluster, set spec.bootstrap.retainedClaims to Ignore.',
-        holds: all,
-      },
+      says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
+      names: ['shop-ppppp'],
+      commands: ['kubectl -n prod annotate pvc shop-ppppp etcdoperator.dev/removed-'],
     },
     'members that never started or were removed are not taken over': {
       given: observed(
@@ -164,13 +123,8 @@ describe('bootstrap.retainedClaims: Adopt', () => {
           left('Claim', 'r', { latch: { ...ran('c1'), removed: 'Scaled' } }),
         ),
       ),
-      says: {
-        kind: 'act',
-        reason: 'Adopting',
-        message:
-          'The operator takes over members of the old cluster: shop-ppppp. Not taken over: pvc/shop-qqqqq (never started) and pvc/shop-rrrrr (its member was removed).',
-        steps: ['AdoptClaim shop-ppppp'],
-      },
+      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
+      printed: true,
     },
     'copies of PVCs are not taken over: their members would never start, and count against quorum': {
       given: observed(
@@ -181,24 +135,14 @@ describe('bootstrap.retainedClaims: Adopt', () => {
           left('Claim', 'q', { latch: { ...ran('c1'), claimUID: 'claim-p' } }),
         ),
       ),
-      says: {
-        kind: 'act',
-        reason: 'Adopting',
-        message:
-          'The operator takes over members of the old cluster: shop-ppppp. Not taken over: pvc/shop-qqqqq (a copy of another PVC).',
-        steps: ['AdoptClaim shop-ppppp'],
-      },
+      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
+      printed: true,
     },
     'Pods of the old cluster are still being deleted: the new cluster waits': {
       given: observed(unborn, says('Adopt'), leaves(...claims('p', 'q'), owned('q', { deleting: true }))),
-      says: {
-        kind: 'wait',
-        reason: 'WaitingForOldCluster',
-        message: 'The old cluster "shop" is still being deleted. These objects are left: pod/shop-qqqqq.',
-        next: 'The new cluster continues when these objects are deleted.',
-        action: 'If this takes minutes, run `kubectl -n prod delete pod/shop-qqqqq`.',
-        holds: all,
-      },
+      says: { kind: 'wait', reason: 'WaitingForOldCluster', holds: all },
+      names: ['shop-qqqqq'],
+      commands: ['kubectl -n prod delete pod/shop-qqqqq'],
     },
     'PVCs of two etcd clusters: none is taken over': {
       given: observed(
@@ -206,15 +150,9 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         says('Adopt'),
         leaves(...claims('p', 'q'), left('Claim', 'r', { latch: ran('c9'), clusterUID: 'still earlier' })),
       ),
-      says: {
-        kind: 'stalled',
-        reason: 'SeveralOldClusters',
-        message:
-          'The new cluster does not start. The PVCs belong to 2 old clusters, and the operator can take over only one: shop-ppppp and shop-qqqqq; or shop-rrrrr.',
-        action:
-          'Keep the PVCs of one cluster, and delete the others. To keep their data, remove the label instead: `kubectl -n prod label pvc NAME etcdoperator.dev/cluster-`.',
-        holds: all,
-      },
+      says: { kind: 'stalled', reason: 'SeveralOldClusters', holds: all },
+      names: ['shop-ppppp', 'shop-qqqqq', 'shop-rrrrr'],
+      commands: ['kubectl -n prod label pvc NAME etcdoperator.dev/cluster-'],
     },
     'a removed member of another etcd cluster does not count as a second cluster': {
       given: observed(
@@ -222,13 +160,8 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         says('Adopt'),
         leaves(...claims('p'), left('Claim', 'r', { latch: { ...ran('c9'), removed: 'Replaced' } })),
       ),
-      says: {
-        kind: 'act',
-        reason: 'Adopting',
-        message:
-          'The operator takes over members of the old cluster: shop-ppppp. Not taken over: pvc/shop-rrrrr (its member was removed).',
-        steps: ['AdoptClaim shop-ppppp'],
-      },
+      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-ppppp'] },
+      names: ['shop-ppppp', 'shop-rrrrr'],
     },
     'no empty cluster starts where the user expects data': {
       given: observed(
@@ -236,14 +169,9 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         says('Adopt'),
         leaves(left('Claim', 'q', { latch: { version: '3.6.16', claimUID: 'claim-q' } })),
       ),
-      says: {
-        kind: 'stalled',
-        reason: 'RetainedPVCs',
-        message:
-          'The new cluster does not start: the operator cannot take over what the old cluster left: pvc/shop-qqqqq (never started).',
-        action: 'To start with an empty cluster, set spec.bootstrap.retainedClaims to Ignore.',
-        holds: all,
-      },
+      says: { kind: 'stalled', reason: 'RetainedPVCs', holds: all },
+      commands: [],
+      printed: true,
     },
     'an interrupted adoption continues, also with Ignore': {
       given: observed(
@@ -252,21 +180,11 @@ describe('bootstrap.retainedClaims: Adopt', () => {
         members(member('p', noPod(), latch(ran('c1')))),
         leaves(...claims('q', 'r')),
       ),
-      says: {
-        kind: 'act',
-        reason: 'Adopting',
-        message: 'The operator takes over members of the old cluster: shop-qqqqq and shop-rrrrr.',
-        steps: ['AdoptClaim shop-qqqqq', 'AdoptClaim shop-rrrrr'],
-      },
+      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-qqqqq', 'AdoptClaim shop-rrrrr'] },
     },
     'an interrupted adoption continues by the cluster ID in the status': {
       given: observed(unborn, withStatus({ clusterID: 'c1' }), leaves(...claims('q'))),
-      says: {
-        kind: 'act',
-        reason: 'Adopting',
-        message: 'The operator takes over members of the old cluster: shop-qqqqq.',
-        steps: ['AdoptClaim shop-qqqqq'],
-      },
+      says: { kind: 'act', reason: 'Adopting', steps: ['AdoptClaim shop-qqqqq'] },
     },
   });
 });

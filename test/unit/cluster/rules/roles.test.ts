@@ -27,22 +27,8 @@ const newly = (short: string, ...peers: readonly string[]) =>
 const back = (short: string, ...modifiers: readonly MemberModifier[]) =>
   member(short, voter(), pod({ inQuorum: false }), ...modifiers);
 const removing = latched({ removed: 'Scaled' });
-const notConnected = (why: string) =>
-  ({
-    kind: 'wait',
-    reason: 'WaitingForConnections',
-    message: `Clients cannot use shop-bbbbb yet: shop-bbbbb ${why}.`,
-    next: 'This usually takes a second.',
-    action:
-      'If this stays, look for a NetworkPolicy that blocks port 2380 between the members, or port 2381 from the operator.',
-    holds: [],
-  }) as const;
-const gateOnly = {
-  kind: 'act',
-  reason: 'UpdatingPods',
-  message: 'The operator updates role and readiness of shop-bbbbb, as etcd reports them.',
-  steps: ['SetInQuorum shop-bbbbb'],
-} as const;
+const notConnected = { kind: 'wait', reason: 'WaitingForConnections', holds: [] } as const;
+const gateOnly = { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-bbbbb'] } as const;
 
 table(roles, {
   'correct labels and gates stay': {
@@ -50,12 +36,7 @@ table(roles, {
   },
   'a learner that became a voter gets its role and becomes ready': {
     given: observed(members(serving('a', 'b'), newly('b', 'a'))),
-    says: {
-      kind: 'act',
-      reason: 'UpdatingPods',
-      message: 'The operator updates role and readiness of shop-bbbbb, as etcd reports them.',
-      steps: ['SetRole shop-bbbbb', 'SetInQuorum shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'UpdatingPods', steps: ['SetRole shop-bbbbb', 'SetInQuorum shop-bbbbb'] },
   },
   'a voter that is being removed keeps the label of a learner': {
     given: observed(
@@ -68,7 +49,8 @@ table(roles, {
   },
   'a voter that is not connected to all others is not ready': {
     given: observed(members(serving('a', 'b', 'c'), back('b', connectedTo('a')), serving('c', 'a', 'b'))),
-    says: notConnected('is not connected to shop-ccccc'),
+    says: notConnected,
+    printed: true,
   },
   'a voter that reports its connections is ready, though others do not report it yet': {
     given: observed(members(serving('a', 'c'), back('b', connectedTo('a', 'c')), serving('c', 'a'))),
@@ -82,7 +64,8 @@ table(roles, {
     given: observed(
       members(serving('a', 'b', 'c'), back('b', connectedTo('a')), member('c', voter(), connectedTo('a', 'b'))),
     ),
-    says: notConnected('is not connected to shop-ccccc'),
+    says: notConnected,
+    names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'a peer that is reported as inactive, but whose probes succeed, is connected': {
     given: observed(
@@ -96,14 +79,16 @@ table(roles, {
       members(serving('a', 'b', 'c'), back('b', probing({ c1: 4 }, 'a')), serving('c', 'a', 'b')),
       since('probes b1 c1 4', 9_999),
     ),
-    says: notConnected('is not connected to shop-ccccc'),
+    says: notConnected,
+    names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'probes do not count as successful while new results keep coming': {
     given: observed(
       members(serving('a', 'b', 'c'), back('b', probing({ c1: 6 }, 'a')), serving('c', 'a', 'b')),
       since('probes b1 c1 4', 10_000),
     ),
-    says: notConnected('is not connected to shop-ccccc'),
+    says: notConnected,
+    names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'a voter becomes ready while another one is down': {
     given: observed(members(serving('a', 'b'), back('b', connectedTo('a')), member('c', voter(), unreachable()))),
@@ -111,7 +96,8 @@ table(roles, {
   },
   'a voter that does not report its connections is not ready': {
     given: observed(members(serving('a', 'b'), back('b'))),
-    says: notConnected('does not report its connections'),
+    says: notConnected,
+    printed: true,
   },
   'a voter becomes ready though another one does not report its connections': {
     given: observed(members(member('a', voter()), back('b', connectedTo('a')))),
@@ -132,12 +118,7 @@ table(roles, {
   },
   'a voter whose container has ended is not ready': {
     given: observed(members(member('a', voter()), member('b', voter(), down()))),
-    says: {
-      kind: 'act',
-      reason: 'UpdatingPods',
-      message: 'The operator updates role and readiness of shop-bbbbb, as etcd reports them.',
-      steps: ['SetInQuorum shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-bbbbb'] },
   },
   'during an election ready voters stay ready': {
     given: observed(
@@ -152,12 +133,7 @@ table(roles, {
         member('c', voter()),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'UpdatingPods',
-      message: 'The operator updates role and readiness of shop-bbbbb, as etcd reports them.',
-      steps: ['SetInQuorum shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'UpdatingPods', steps: ['SetInQuorum shop-bbbbb'] },
   },
   'a voter that only the operator cannot reach stays ready': {
     given: observed(members(member('a', voter()), member('b', voter(), unreachable()))),

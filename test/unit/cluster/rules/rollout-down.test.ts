@@ -19,7 +19,7 @@ import {
   type MemberModifier,
   type Modifier,
 } from '../../../support/observed.ts';
-import { closedUntil2, continues, earlier, three, waits } from '../../../support/rollouts.ts';
+import { closedUntil2, earlier, waits } from '../../../support/rollouts.ts';
 import { table } from '../../../support/rule-table.ts';
 
 const killed = 'etcd ended with code 137 (OOMKilled)';
@@ -31,17 +31,7 @@ const withC = (...c: readonly MemberModifier[]): Modifier =>
     member('b', voter(), connectedTo('a'), earlier),
     member('c', voter(), earlier, down(killed), ...c),
   );
-const before = (trouble = killed) =>
-  waits(
-    'WaitingForVoters',
-    `The new spec has reached 0 of 3 members. The next restart waits for shop-ccccc: ${trouble}.`,
-  );
-const first = {
-  kind: 'act',
-  reason: 'RestartingMember',
-  message: 'The operator restarts shop-ccccc first with the new spec, because it is down.',
-  steps: ['DeletePod shop-ccccc'],
-} as const;
+const first = { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] } as const;
 
 table(rollout, {
   'a member that is down restarts first': { given: observed(withC(), downFor('c', 30_000)), says: first },
@@ -55,18 +45,22 @@ table(rollout, {
   },
   'no early restart for a member that is down only briefly': {
     given: observed(withC(), downFor('c', 29_999)),
-    says: before(),
+    says: waits('WaitingForVoters'),
+    names: ['shop-ccccc'],
+    mentions: ['etcd ended with code 137', 'OOMKilled'],
   },
   'no early restart while the container runs': {
     given: observed(
       withC(pod({ container: { state: 'running', message: '' }, containersReady: false }), unreachable()),
       downFor('c', 30_000),
     ),
-    says: before('no answer within 3 s'),
+    says: waits('WaitingForVoters'),
+    mentions: ['no answer within 3 s'],
   },
   'no early restart on a dead node, where the Pod could not end': {
     given: observed(withC(), downFor('c', 30_000), nodeIs('c', { ready: false })),
-    says: before(`${killed} (its node node-c is not ready)`),
+    says: waits('WaitingForVoters'),
+    printed: true,
   },
   'no early restart while another member is connected to it': {
     given: observed(
@@ -77,11 +71,12 @@ table(rollout, {
       ),
       downFor('c', 30_000),
     ),
-    says: before(),
+    says: waits('WaitingForVoters'),
   },
   'no early restart while the rollout is paused': {
     given: observed(withC(), downFor('c', 30_000), withSpec({ rollout: { paused: true } })),
-    says: waits('RolloutPaused', `${three} No member restarts, because the rollout is paused.`, continues),
+    says: waits('RolloutPaused'),
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
 });
 

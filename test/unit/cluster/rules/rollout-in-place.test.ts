@@ -33,27 +33,22 @@ const budget =
 const restarts = {
   kind: 'act',
   reason: 'RestartingMember',
-  message: 'The operator restarts shop-aaaaa (3 of 3) with etcd 3.6.16.',
   steps: ['Latch shop-aaaaa', 'ChangeImage shop-aaaaa'],
 } as const;
 
-const waitsFor = (updated: number, who: string) =>
-  waits('RollingOut', `The new spec has reached ${String(updated)} of 3 members. The next restart waits for ${who}.`);
-const frozen = waits(
-  'WaitingForBudget',
-  'The restart of shop-aaaaa waits: the PodDisruptionBudget allows no eviction now. Another Pod is being evicted, or is not Ready yet.',
-);
-
-const notReadyYet = 'shop-bbbbb: it is not ready yet';
+const frozen = waits('WaitingForBudget');
 
 table(rollout, {
   'the first member with the new image must be Ready': {
     given: observed(members(old('a'), now('b', notReady), old('c')), patch),
-    says: waitsFor(1, notReadyYet),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb'],
+    mentions: ['1 of 3'],
   },
   'after that, the answer of etcd is enough': {
     given: observed(members(old('a'), now('b', notReady), now('c')), patch),
     says: restarts,
+    mentions: ['3.6.16'],
   },
   'the member keeps its Pod, so its node can be cordoned': {
     given: observed(members(old('a'), now('b'), now('c')), patch, nodeIs('a', { cordoned: true })),
@@ -61,19 +56,27 @@ table(rollout, {
   },
   'Ready from before the restart does not count': {
     given: observed(members(old('a'), now('b', notReady), now('c', pod({ staleProbes: true }))), patch),
-    says: waitsFor(2, notReadyYet),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb'],
+    mentions: ['2 of 3'],
   },
   'no restart while two members are not Ready': {
     given: observed(members(old('a'), now('b', notReady), now('c', notReady)), patch),
-    says: waitsFor(2, 'shop-bbbbb and shop-ccccc'),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    mentions: ['2 of 3'],
   },
   'a member with the old spec must be Ready': {
     given: observed(members(old('a', notReady), now('b'), now('c')), patch),
-    says: waitsFor(2, 'shop-aaaaa: it is not ready yet'),
+    says: waits('RollingOut'),
+    names: ['shop-aaaaa'],
+    mentions: ['2 of 3'],
   },
   'a member must answer': {
     given: observed(members(old('a'), now('b', notReady, unreachable()), now('c')), patch),
-    says: waitsFor(2, 'shop-bbbbb: no answer within 3 s'),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb'],
+    mentions: ['2 of 3', 'no answer within 3 s'],
   },
   'a member must catch up': {
     given: observed(
@@ -88,19 +91,23 @@ table(rollout, {
       ),
       patch,
     ),
-    says: waitsFor(2, notReadyYet),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb'],
   },
   'a member must serve clients': {
     given: observed(members(old('a'), now('b', notReady, pod({ inQuorum: false })), now('c')), patch),
-    says: waitsFor(2, notReadyYet),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb'],
   },
   'the old process of a member must end': {
     given: observed(members(old('a'), now('b', notReady, pod({ changing: true })), now('c')), patch),
-    says: waitsFor(2, 'shop-bbbbb: it is about to restart'),
+    says: waits('RollingOut'),
+    printed: true,
   },
   'a Pod that is being deleted must end': {
     given: observed(members(old('a'), now('b', notReady, pod({ deleting: true })), now('c')), patch),
-    says: waitsFor(2, notReadyYet),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb'],
   },
   'the budget can be used up by the member that is not Ready': {
     given: observed(members(old('a'), now('b', notReady), now('c')), patch, budget({})),
@@ -113,6 +120,7 @@ table(rollout, {
       budget({ disruptedPods: { 'shop-ccccc': '2026-01-01T00:00:00Z' } }),
     ),
     says: frozen,
+    names: ['shop-aaaaa'],
   },
   'no restart while the budget counts fewer Pods than are Ready': {
     given: observed(members(old('a'), now('b', notReady), now('c')), patch, budget({ currentHealthy: 1 })),

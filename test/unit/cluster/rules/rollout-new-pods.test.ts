@@ -24,39 +24,35 @@ const disrupted = (...names: readonly string[]): Counts => ({
   disruptedPods: Object.fromEntries(names.map((name) => [name, '2026-01-01T00:00:00Z'])),
 });
 
-const frozen = waits(
-  'WaitingForBudget',
-  'The restart of shop-bbbbb waits: the PodDisruptionBudget allows no eviction now. Another Pod is being evicted, or is not Ready yet.',
-);
-const third = (...steps: readonly string[]) => ({ ...restarts('shop-bbbbb', 3), steps });
+const frozen = waits('WaitingForBudget');
+const third = (...steps: readonly string[]) => ({ ...restarts('shop-bbbbb'), steps });
 const last = members(old('b'), now('a', notReady), now('c'));
 
-const waitsForFirst = waits(
-  'RollingOut',
-  'The new spec has reached 1 of 3 members. The next restart waits for shop-aaaaa: it is not ready yet.',
-);
+const waitsForFirst = waits('RollingOut');
 
 const cordoned = { cordoned: true };
 
 table(rollout, {
   'a member on a cordoned node is last': {
     given: observed(members(old('a'), old('b'), old('c')), nodeIs('b', cordoned)),
-    says: restarts('shop-ccccc', 1),
+    says: restarts('shop-ccccc'),
   },
   'a member on a cordoned node does not restart: its new Pod finds no node': {
     given: observed(members(now('c'), old('a'), now('b')), nodeIs('a', cordoned)),
-    says: waits('WaitingForNode', 'shop-aaaaa does not restart, because its node node-a is cordoned.', {
-      next: 'The member restarts when its node accepts Pods again, or when a drain moves the member.',
-      action: 'After the maintenance of the node, run `kubectl uncordon node-a`.',
-    }),
+    says: waits('WaitingForNode'),
+    names: ['shop-aaaaa'],
+    commands: ['kubectl uncordon node-a'],
   },
   'the first member with the new spec answers at the port of the probes, so the next one restarts': {
     given: observed(members(old('b'), now('a', notReady), old('c')), budget()),
-    says: { ...restarts('shop-bbbbb', 2), steps: ['CountDisruption shop-bbbbb'] },
+    says: { ...restarts('shop-bbbbb'), steps: ['CountDisruption shop-bbbbb'] },
+    mentions: ['2 of 3'],
   },
   'without an answer there, its probes must succeed': {
     given: observed(members(old('b'), now('a', notReady, running({ raftAppliedIndex: 1000 })), old('c')), budget()),
     says: waitsForFirst,
+    names: ['shop-aaaaa'],
+    mentions: ['1 of 3'],
   },
   'its probes must succeed if others have added containers': {
     given: observed(members(old('b'), now('a', notReady, pod({ needsProbes: true })), old('c')), budget()),
@@ -64,22 +60,22 @@ table(rollout, {
   },
   'one of two members restarts only while the other one is Ready': {
     given: observed(members(old('b'), now('a', notReady)), withSpec({ size: 2 }), budget({ currentHealthy: 1 })),
-    says: waits(
-      'RollingOut',
-      'The new spec has reached 1 of 2 members. The next restart waits for shop-aaaaa: it is not ready yet.',
-    ),
+    says: waits('RollingOut'),
+    mentions: ['1 of 2'],
   },
   'the operator does not wait until the kubelet reports Ready': {
     given: observed(members(now('a', probed), old('b'), old('c')), budget()),
-    says: { ...restarts('shop-bbbbb', 2), steps: ['CountDisruption shop-bbbbb'] },
+    says: { ...restarts('shop-bbbbb'), steps: ['CountDisruption shop-bbbbb'] },
   },
   'no restart while clients reach no other member': {
     given: observed(members(now('a', notReady), old('b'), now('c', probed)), budget({ currentHealthy: 1 })),
     says: frozen,
+    names: ['shop-bbbbb'],
   },
   'after that, the operator first counts the disruption': {
     given: observed(last, budget()),
     says: third('CountDisruption shop-bbbbb'),
+    mentions: ['3 of 3'],
   },
   'a counted Pod is deleted': {
     given: observed(last, budget(disrupted('shop-bbbbb'))),
@@ -91,17 +87,15 @@ table(rollout, {
   },
   'a counted Pod goes first, also if the order of the members has changed since': {
     given: observed(members(now('a', probed), old('b'), old('c')), budget(disrupted('shop-ccccc'))),
-    says: { ...restarts('shop-ccccc', 2), steps: ['DeletePod shop-ccccc'] },
+    says: { ...restarts('shop-ccccc'), steps: ['DeletePod shop-ccccc'] },
   },
   'a counted Pod stays while another member is not well': {
     given: observed(
       members(old('b'), now('a', notReady, pod({ deleting: true })), now('c')),
       budget(disrupted('shop-bbbbb')),
     ),
-    says: waits(
-      'RollingOut',
-      'The new spec has reached 2 of 3 members. The next restart waits for shop-aaaaa: it is not ready yet.',
-    ),
+    says: waits('RollingOut'),
+    mentions: ['2 of 3'],
   },
   'no restart while another Pod is being evicted': {
     given: observed(last, budget(disrupted('shop-ccccc'))),

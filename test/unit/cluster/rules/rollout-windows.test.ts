@@ -16,24 +16,9 @@ import {
   withSpec,
   type MemberModifier,
 } from '../../../support/observed.ts';
-import {
-  others,
-  earlier,
-  now,
-  old,
-  all,
-  three,
-  restarts,
-  waits,
-  windows,
-  closedUntil2,
-  opensAt2,
-  whenMembersAreThere,
-} from '../../../support/rollouts.ts';
+import { others, earlier, now, old, all, restarts, waits, windows, closedUntil2 } from '../../../support/rollouts.ts';
 import { table } from '../../../support/rule-table.ts';
 
-const waitsForWindow = (who: string) =>
-  waits('WaitingForWindow', `${who} No member restarts outside maintenance windows.`, opensAt2);
 const inMemory = (short: string, ...modifiers: readonly MemberModifier[]) =>
   member(
     short,
@@ -46,21 +31,28 @@ const inMemory = (short: string, ...modifiers: readonly MemberModifier[]) =>
   );
 
 table(rollout, {
-  'no restart outside maintenance windows': { given: observed(closedUntil2, all), says: waitsForWindow(three) },
+  'no restart outside maintenance windows': {
+    given: observed(closedUntil2, all),
+    says: waits('WaitingForWindow'),
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    mentions: ['2026-01-01T02:00:00Z'],
+    waitsMs: 7_200_000,
+  },
   'the rollout stops between two members when the window closes': {
     given: observed(closedUntil2, members(old('a'), now('b'), old('c'))),
-    says: waitsForWindow('shop-aaaaa and shop-ccccc still run the old spec.'),
+    says: waits('WaitingForWindow'),
+    names: ['shop-aaaaa', 'shop-ccccc'],
+    mentions: ['2026-01-01T02:00:00Z'],
+    waitsMs: 7_200_000,
   },
   'waits for the last restarted member, not for the window': {
     given: observed(closedUntil2, members(old('a'), now('b', unreachable()), old('c'))),
-    says: waits(
-      'RollingOut',
-      'The new spec has reached 1 of 3 members. The next restart waits for shop-bbbbb: no answer within 3 s.',
-    ),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb'],
   },
   'members restart while a window is open': {
     given: observed(windows('0 0 * * *'), all),
-    says: restarts('shop-bbbbb', 1),
+    says: restarts('shop-bbbbb'),
   },
   'a member that does not work restarts at once': {
     given: observed(
@@ -68,33 +60,28 @@ table(rollout, {
       members(old('a'), old('b'), old('c', running({ linearizable: false, linearizableError: 'it hangs' }))),
       since('unwell c1', 30_000),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RestartingMember',
-      message: 'The operator restarts shop-ccccc first with the new spec, because it does not serve clients.',
-      steps: ['DeletePod shop-ccccc'],
-    },
+    says: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] },
   },
   'a window that never opens': {
     given: observed(windows('0 0 30 2 *'), all),
-    says: waits('WaitingForWindow', waitsForWindow(three).message, {
-      next: 'No maintenance window ever opens.',
-      action: 'Change the schedule in `spec.maintenance.windows`, or remove `spec.maintenance`.',
-    }),
+    says: waits('WaitingForWindow'),
+    printed: true,
   },
   'an unfinished downgrade stops new members until the window opens': {
     given: observed(
       closedUntil2,
       members(old('a', running({ downgradeTo: '3.5', activePeers: ['b1', 'c1'] })), old('b'), old('c')),
     ),
-    says: {
-      ...waitsForWindow(three),
-      next: 'The next maintenance window opens at 2026-01-01T02:00:00Z. Until then no member can join, because a downgrade to 3.5 is enabled.',
-    },
+    says: waits('WaitingForWindow'),
+    waitsMs: 7_200_000,
+    printed: true,
   },
   'the only voter waits for a window': {
     given: observed(withSpec({ size: 1 }), closedUntil2, members(member('a', voter(), earlier))),
-    says: waitsForWindow('shop-aaaaa still runs the old spec.'),
+    says: waits('WaitingForWindow'),
+    names: ['shop-aaaaa'],
+    mentions: ['2026-01-01T02:00:00Z'],
+    waitsMs: 7_200_000,
   },
   'a replacement that has started does not wait': {
     given: observed(
@@ -114,6 +101,7 @@ table(rollout, {
         member('d', noClaim(), held()),
       ),
     ),
-    says: waits('WaitingToRestart', 'shop-aaaaa and shop-bbbbb still run the old spec.', whenMembersAreThere),
+    says: waits('WaitingToRestart'),
+    names: ['shop-aaaaa', 'shop-bbbbb'],
   },
 });

@@ -36,12 +36,7 @@ table(scale, {
   },
   'all new members are created at once': {
     given: observed(withSpec({ size: 5 })),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-vvvvv and shop-wwwww to grow the cluster to 5 members.',
-      steps: creationOf('v', 'w'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v', 'w') },
   },
   'an interrupted creation continues with the planned names': {
     given: observed(
@@ -50,12 +45,7 @@ table(scale, {
         step: { kind: 'CreateClaim', target: `${nameOf('d')},${nameOf('e')}`, sinceTime: '2026-01-01T00:00:00Z' },
       }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-ddddd and shop-eeeee to grow the cluster to 5 members.',
-      steps: creationOf('d', 'e'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('d', 'e') },
   },
   'a planned member that exists is not created again': {
     given: observed(
@@ -65,37 +55,22 @@ table(scale, {
         step: { kind: 'CreateClaim', target: `${nameOf('d')},${nameOf('e')}`, sinceTime: '2026-01-01T00:00:00Z' },
       }),
     ),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-eeeee to grow the cluster to 5 members.',
-      steps: creationOf('e'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('e') },
   },
   'a new member that is not ready does not join etcd': {
     given: observed(
       withSpec({ size: 5 }),
       members(...three, member('d', pending('ErrImagePull: manifest unknown')), member('e')),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForMembers',
-      message:
-        'The operator cannot grow the cluster to 5 members yet, because shop-ddddd and shop-eeeee are not ready.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+    names: ['shop-ddddd', 'shop-eeeee'],
   },
   'a ready member joins while another one is not ready': {
     given: observed(
       withSpec({ size: 5 }),
       members(...three, member('d', pending('ErrImagePull')), member('e', held())),
     ),
-    says: {
-      kind: 'act',
-      reason: 'AddingLearner',
-      message: 'The operator adds shop-eeeee to etcd, as a learner without a vote.',
-      steps: ['AddLearner shop-eeeee'],
-    },
+    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-eeeee'] },
   },
   'no member joins while there is a learner': {
     given: observed(withSpec({ size: 5 }), members(...three, member('d', learner()), member('e', held()))),
@@ -111,22 +86,17 @@ table(scale, {
         member('e', held()),
       ),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForVoters',
-      message: 'shop-ddddd cannot join yet, because shop-ccccc is not healthy: etcd ended with code 1 (Error).',
-      next: 'etcd accepts a new member when enough voters are healthy.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-ccccc', 'shop-ddddd'],
   },
   'a new member beyond the wanted size is deleted': {
     given: observed(members(...three, member('d', held()))),
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
-      message: 'The operator deletes new members that are no longer needed: shop-ddddd.',
       steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
     },
+    printed: true,
   },
   'of two new members the one that is not ready is deleted': {
     given: observed(
@@ -136,7 +106,6 @@ table(scale, {
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
-      message: 'The operator deletes new members that are no longer needed: shop-fffff.',
       steps: ['DeletePod shop-fffff', 'DeleteService shop-fffff', 'DeleteClaim shop-fffff'],
     },
   },
@@ -145,7 +114,6 @@ table(scale, {
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
-      message: 'The operator deletes new members that are no longer needed: shop-ddddd.',
       steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
     },
   },
@@ -159,10 +127,9 @@ table(scale, {
     says: {
       kind: 'act',
       reason: 'RemovingSpareMembers',
-      message:
-        'The operator deletes new members that cannot start, because their PVC, volume or node is lost: shop-ddddd.',
       steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
     },
+    printed: true,
   },
   'a new member on a dead node stays for half a minute': {
     given: observed(
@@ -171,61 +138,31 @@ table(scale, {
       nodeIs('d', { ready: false }),
       since(`stranded ${nameOf('d')}`, 29_999),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForMembers',
-      message:
-        'The operator cannot grow the cluster to 5 members yet, because shop-ddddd and shop-eeeee are not ready.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
   },
   'a lost voter gets a replacement': {
     given: observed(members(...two, lostVoter('c'))),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-vvvvv to replace shop-ccccc.',
-      steps: creationOf('v'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+    names: ['shop-ccccc', 'shop-vvvvv'],
   },
   'a voter whose PVC is being deleted gets a replacement while it serves': {
     given: observed(members(...two, member('c', voter(), claim({ deleting: true })))),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-vvvvv to replace shop-ccccc.',
-      steps: creationOf('v'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'the replacement joins as a learner beside it': {
     given: observed(members(...two, member('c', voter(), claim({ deleting: true })), member('d', held()))),
-    says: {
-      kind: 'act',
-      reason: 'AddingLearner',
-      message: 'The operator adds shop-ddddd to etcd, as a learner without a vote.',
-      steps: ['AddLearner shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-ddddd'] },
   },
   'names of an earlier cluster are not used again': {
     given: observed(withSpec({ size: 5 }), (o) => ({ ...o, retained: [claimOfNamesake(nameOf('v'))] })),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-wwwww and shop-xxxxx to grow the cluster to 5 members.',
-      steps: creationOf('w', 'x'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('w', 'x') },
   },
   'with one of five voters down, a recent etcd accepts a learner': {
     given: observed(
       withSpec({ size: 7 }),
       members(...three, member('d', voter()), member('e', voter(), down()), member('f', held()), member('g', held())),
     ),
-    says: {
-      kind: 'act',
-      reason: 'AddingLearner',
-      message: 'The operator adds shop-fffff to etcd, as a learner without a vote.',
-      steps: ['AddLearner shop-fffff'],
-    },
+    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-fffff'] },
   },
   'with one of five voters down, an old etcd accepts no learner': {
     given: observed(
@@ -238,38 +175,22 @@ table(scale, {
         member('g', held()),
       ),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForVoters',
-      message: 'shop-fffff cannot join yet, because shop-eeeee is not healthy: etcd ended with code 1 (Error).',
-      next: 'etcd accepts a new member when enough voters are healthy.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-eeeee', 'shop-fffff'],
   },
   'an invalid spec does not change the size': {
     given: observed(withSpec({ size: 4 }), withStatus({ wantedSize: 3 })),
   },
   'with an invalid spec lost members are still replaced': {
     given: observed(withSpec({ size: 4 }), withStatus({ wantedSize: 3 }), members(...two, lostVoter('c'))),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-vvvvv to replace shop-ccccc.',
-      steps: creationOf('v'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'a new member whose PVC is being deleted is deleted': {
     given: observed(
       withSpec({ size: 5 }),
       members(...three, member('d', held(), claim({ deleting: true })), member('e', held())),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingSpareMembers',
-      message:
-        'The operator deletes new members that cannot start, because their PVC, volume or node is lost: shop-ddddd.',
-      steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'RemovingSpareMembers', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
   },
   'when its Pod is being deleted too, another member is created': {
     given: observed(
@@ -280,21 +201,11 @@ table(scale, {
         member('e', held()),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-vvvvv to grow the cluster to 5 members.',
-      steps: creationOf('v'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'a member that was removed by hand does not join again': {
     given: observed(withSpec({ size: 5 }), members(...three, member('d', latched(), held()), member('e', held()))),
-    says: {
-      kind: 'act',
-      reason: 'CreatingMembers',
-      message: 'The operator creates shop-vvvvv to grow the cluster to 5 members.',
-      steps: creationOf('v'),
-    },
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
   },
   'without a membership list nothing is scaled': {
     given: observed(withSpec({ size: 5 }), withoutQuorum),

@@ -17,14 +17,7 @@ table(secrets, {
   'all is well': { given: observed(withSpec({ tls }), certificates('a CA')) },
   'a Secret of others is wrong': {
     given: observed(withSpec({ tls }), certificates('a CA', problem)),
-    says: {
-      kind: 'stalled',
-      reason: 'WrongSecret',
-      message: problem,
-      next: 'Until then, certificates stay as they are. The operator looks at the Secret again every 10 s.',
-      action: 'Correct or delete the Secret, as the message says.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'WrongSecret', holds: [] },
   },
   'the rule `certificates` says it while there is no certificate': {
     given: observed(withSpec({ tls }), certificates('', problem)),

@@ -24,17 +24,11 @@ const plain: Wanted = { type: 'ClusterIP' };
 const loadBalancer: Wanted = { type: 'LoadBalancer', labels: { team: 'a' }, loadBalancerSourceRanges: ['10.0.0.0/8'] };
 const withClass = (loadBalancerClass: string): Wanted => ({ ...loadBalancer, loadBalancerClass });
 
-const client = {
-  kind: 'act',
-  reason: 'ApplyingServices',
-  message: 'The operator creates or updates Services: shop-client.',
-  steps: ['ApplyService shop-client'],
-} as const;
+const client = { kind: 'act', reason: 'ApplyingServices', steps: ['ApplyService shop-client'] } as const;
 
 const both = {
   kind: 'act',
   reason: 'ApplyingServices',
-  message: 'The operator creates or updates Services: shop-peers and shop-client.',
   steps: ['ApplyService shop-peers', 'ApplyService shop-client'],
 } as const;
 

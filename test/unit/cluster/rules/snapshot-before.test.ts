@@ -19,21 +19,12 @@ const taken = (changes: Partial<VersionSnapshot> = {}): Modifier => {
 };
 const dayMs = 86_400_000;
 
-const creates = (of: string, versions = 'from 3.6.15 to 3.6.16') =>
-  ({
-    kind: 'act',
-    reason: 'CreatingSnapshot',
-    message: `etcd changes ${versions}. Before that, the operator takes a snapshot.`,
-    steps: [`CreateSnapshot ${of}`],
-  }) as const;
+const creates = (of: string) => ({ kind: 'act', reason: 'CreatingSnapshot', steps: [`CreateSnapshot ${of}`] }) as const;
 const restarts = {
   kind: 'act',
   reason: 'RestartingMember',
-  message: 'The operator restarts shop-bbbbb (1 of 3) with etcd 3.6.16.',
   steps: ['Latch shop-bbbbb', 'ChangeImage shop-bbbbb'],
 } as const;
-const next = 'etcd then changes to 3.6.16.';
-const action = `Fix the cause: see EtcdSnapshot ${name}. To continue without a snapshot, set \`spec.rollout.snapshotBefore\` to Never.`;
 
 const upgrade = [all('3.6.15'), wants('3.6.16')] as const;
 
@@ -41,8 +32,9 @@ table(rollout, {
   'with a destination, a snapshot is the first step': {
     given: observed(...upgrade, toVolume),
     says: creates('shop-before-62234'),
+    mentions: ['3.6.15', '3.6.16'],
   },
-  'without a destination, there is no snapshot': { given: observed(...upgrade), says: restarts },
+  'without a destination, there is no snapshot': { given: observed(...upgrade), says: restarts, mentions: ['3.6.16'] },
   'without a destination, but the spec asks for a snapshot': {
     given: observed(...upgrade, asks('Always')),
     says: creates('shop-before-62234'),
@@ -52,16 +44,12 @@ table(rollout, {
   'the operator stopped before it created the snapshot': {
     given: observed(...upgrade, toVolume, noted),
     says: creates(name),
+    mentions: ['3.6.15', '3.6.16'],
   },
   'the snapshot is not complete': {
     given: observed(...upgrade, toVolume, taken()),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForBackup',
-      message: `etcd stays at 3.6.15 until EtcdSnapshot ${name} is complete.`,
-      next,
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForBackup', holds: [] },
+    printed: true,
   },
   'the store is down': {
     given: observed(
@@ -69,26 +57,13 @@ table(rollout, {
       toVolume,
       taken({ trouble: { words: 'The store does not answer: connect ECONNREFUSED', needsPerson: false } }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForBackup',
-      message:
-        'etcd stays at 3.6.15, because its snapshot is not complete. The store does not answer: connect ECONNREFUSED.',
-      next,
-      action,
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForBackup', holds: [] },
+    printed: true,
   },
   'the store refuses the snapshot': {
     given: observed(...upgrade, toVolume, taken({ trouble: { words: 'Access denied.', needsPerson: true } })),
-    says: {
-      kind: 'stalled',
-      reason: 'BackupFailed',
-      message: 'etcd stays at 3.6.15, because its snapshot is not complete. Access denied.',
-      next,
-      action,
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'BackupFailed', holds: [] },
+    mentions: ['3.6.15', '3.6.16'],
   },
   'the store is down, and the spec asks for no snapshot any more': {
     given: observed(...upgrade, toVolume, taken(), asks('Never')),
@@ -104,6 +79,7 @@ table(rollout, {
   'the snapshot is older than a day': {
     given: observed(...upgrade, toVolume, taken({ state: 'complete', completedAt: now - dayMs - 1 })),
     says: creates('shop-before-52a2c'),
+    mentions: ['3.6.15', '3.6.16'],
   },
   'the snapshot has failed for good, or was deleted': {
     given: observed(...upgrade, toVolume, taken({ state: 'over' })),
@@ -111,15 +87,13 @@ table(rollout, {
   },
   'a member has changed: the others never wait for a store': {
     given: observed(members(at('3.6.15', 'a'), at('3.6.16', 'b'), at('3.6.15', 'c')), wants('3.6.16'), toVolume),
-    says: {
-      ...restarts,
-      message: 'The operator restarts shop-ccccc (2 of 3) with etcd 3.6.16.',
-      steps: ['Latch shop-ccccc', 'ChangeImage shop-ccccc'],
-    },
+    says: { ...restarts, steps: ['Latch shop-ccccc', 'ChangeImage shop-ccccc'] },
+    mentions: ['3.6.16'],
   },
   'before a downgrade is enabled': {
     given: observed(all('3.7.3'), wants('3.6.16'), toVolume),
-    says: creates('shop-before-62234', 'from 3.7.3 to 3.6.16'),
+    says: creates('shop-before-62234'),
+    mentions: ['3.7.3'],
   },
   'a downgrade is enabled, and no member has changed': {
     given: observed(

@@ -34,8 +34,6 @@ const three = (a: MemberModifier, b: MemberModifier, c: MemberModifier): Modifie
 const keeping = (period: string) =>
   withSpec({ etcd: { ...exampleSpec().etcd, autoCompaction: { mode: 'Periodic', period } } });
 
-const refuses = 'etcd refuses writes, because a database is full.';
-const ended = 'When there is room, the operator ends the alarm, and etcd accepts writes again.';
 const planned = (kind: string, reason: string, ago: number): Modifier =>
   withStatus({ plan: { kind: 'Stalled', reason, message: kind, sinceTime: new Date(ago).toISOString() } });
 
@@ -48,7 +46,6 @@ table(space, {
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
-      message: `${refuses} The operator defragments shop-bbbbb.`,
       steps: ['Compact shop-bbbbb', 'Defragment shop-bbbbb', 'Latch shop-bbbbb'],
     },
   },
@@ -57,38 +54,26 @@ table(space, {
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
-      message: `${refuses} The operator defragments shop-ccccc.`,
       steps: ['Compact shop-ccccc', 'Defragment shop-ccccc', 'Latch shop-ccccc'],
     },
   },
   'the leader first gives leadership away': {
     given: observed(three(full(), roomy(), roomy())),
-    says: {
-      kind: 'act',
-      reason: 'MovingLeader',
-      message:
-        'The operator moves leadership from shop-aaaaa to shop-bbbbb before shop-aaaaa defragments its database.',
-      steps: ['MoveLeader shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
   },
   'a leader that keeps leadership is never defragmented': {
     given: {
       ...observed(three(full(), roomy(), roomy())),
       earlier: { now: 0, numbersAt: 0, learners: {}, since: {}, moved: { from: 'a1', times: 3 } },
     },
-    says: {
-      kind: 'wait',
-      reason: 'FreeingSpace',
-      message: `${refuses} shop-aaaaa waits: it leads, and no other member can take over now.`,
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    printed: true,
   },
   'an only member is defragmented while it leads': {
     given: observed(members(member('a', voter(), full()))),
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
-      message: `${refuses} The operator defragments shop-aaaaa.`,
       steps: ['Compact shop-aaaaa', 'Defragment shop-aaaaa', 'Latch shop-aaaaa'],
     },
   },
@@ -97,63 +82,40 @@ table(space, {
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
-      message: 'All databases have space again. The operator ends the alarm NOSPACE, so that etcd accepts writes.',
       steps: ['Disarm alarm NOSPACE a1', 'Disarm alarm NOSPACE b1', 'Disarm alarm NOSPACE f00'],
     },
   },
   'the alarm stays while a member is silent that perhaps runs: its database is possibly full': {
     given: observed(three(roomy(), roomy(), unreachable())),
-    says: {
-      kind: 'wait',
-      reason: 'FreeingSpace',
-      message: `${refuses} The operator ends the alarm when it knows the database of shop-ccccc.`,
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    printed: true,
   },
   'a member that is down does not count': {
     given: observed(three(roomy(), roomy(), down())),
-    says: {
-      kind: 'act',
-      reason: 'FreeingSpace',
-      message: 'All databases have space again. The operator ends the alarm NOSPACE, so that etcd accepts writes.',
-      steps: ['Disarm alarm NOSPACE b1'],
-    },
+    says: { kind: 'act', reason: 'FreeingSpace', steps: ['Disarm alarm NOSPACE b1'] },
   },
   'no member is defragmented while another one is silent that perhaps runs': {
     given: observed(three(full(), full(), unreachable())),
-    says: {
-      kind: 'wait',
-      reason: 'FreeingSpace',
-      message: `${refuses} shop-bbbbb waits: shop-ccccc is not healthy.`,
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    names: ['shop-bbbbb', 'shop-ccccc'],
   },
   'no member is defragmented while a learner joins': {
     given: observed(
       members(member('a', voter(), full()), member('b', voter(), full()), member('d', learner(), running({ alarms }))),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'FreeingSpace',
-      message: `${refuses} shop-bbbbb waits: shop-ddddd joins the cluster.`,
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    printed: true,
   },
   'no member is defragmented during an election': {
     given: observed(three(full({ leader: 'unknown' }), full({ leader: 'unknown' }), full({ leader: 'unknown' }))),
-    says: {
-      kind: 'wait',
-      reason: 'FreeingSpace',
-      message: `${refuses} shop-aaaaa waits: the operator cannot reach the leader, unknown.`,
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    printed: true,
   },
   'without free space in the file, old values are deleted first': {
     given: observed(three(crowded(), crowded(), crowded())),
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
-      message: `${refuses} The operator deletes values that are older than revision 5000.`,
       steps: ['Compact shop-aaaaa', 'Compact shop-bbbbb', 'Compact shop-ccccc'],
     },
   },
@@ -162,43 +124,23 @@ table(space, {
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
-      message: `${refuses} The operator defragments shop-bbbbb.`,
       steps: ['Compact shop-bbbbb', 'Defragment shop-bbbbb', 'Latch shop-bbbbb'],
     },
   },
   'live keys fill the quota: the status names the size that is needed': {
     given: observed(three(crowded(compacted), crowded(compacted), crowded(compacted))),
-    says: {
-      kind: 'stalled',
-      reason: 'NoSpace',
-      message: 'etcd refuses writes: live keys fill 3.8Gi of the quota of 4Gi.',
-      next: ended,
-      action: 'Delete keys, or set `spec.storage.size` to 14Gi.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
+    mentions: ['3.8Gi', '4Gi', 'spec.storage.size', '14Gi'],
   },
   'with a quota in the spec, the status names a quota too': {
     given: observed(quotaGiven, three(crowded(compacted), crowded(compacted), crowded(compacted))),
-    says: {
-      kind: 'stalled',
-      reason: 'NoSpace',
-      message: 'etcd refuses writes: live keys fill 3.8Gi of the quota of 4Gi.',
-      next: ended,
-      action: 'Delete keys, or set `spec.etcd.backendQuota` to 6Gi and `spec.storage.size` to 14Gi.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
+    printed: true,
   },
   'a cluster that keeps its history for longer than ten minutes is asked': {
     given: observed(keeping('12h'), three(crowded(), crowded(), crowded())),
-    says: {
-      kind: 'stalled',
-      reason: 'NoSpace',
-      message: 'etcd refuses writes: live keys and their history fill 3.8Gi of the quota of 4Gi.',
-      next: ended,
-      action:
-        'Delete keys, or set `spec.storage.size` to 14Gi. Or delete the history: create an EtcdOperation of type Defragment with `compact: true`.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
+    printed: true,
   },
   'an EtcdOperation gives the history up': {
     given: observed(
@@ -209,7 +151,6 @@ table(space, {
     says: {
       kind: 'act',
       reason: 'FreeingSpace',
-      message: `${refuses} The operator deletes values that are older than revision 5000.`,
       steps: ['Compact shop-aaaaa', 'Compact shop-bbbbb', 'Compact shop-ccccc'],
     },
   },
@@ -218,24 +159,13 @@ table(space, {
       withSpec({ storage: { size: '24Gi' } }),
       three(crowded(compacted), crowded(compacted), filled(0.95, 0.95, { alarms, quota: 10 * gibi })),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'FreeingSpace',
-      message: `${refuses} shop-aaaaa and shop-bbbbb must restart with the larger quota of the spec.`,
-      next: 'Then the operator ends the alarm, and etcd accepts writes.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'FreeingSpace', holds: [] },
+    printed: true,
   },
   'the policy is Never': {
     given: observed(withSpec({ maintenance: { defragment: { policy: 'Never' } } }), three(full(), full(), full())),
-    says: {
-      kind: 'stalled',
-      reason: 'NoSpace',
-      message: `${refuses} The operator does not defragment databases, as the spec asks.`,
-      action:
-        'Create an EtcdOperation of type Defragment with `compact: true`. Or set `spec.maintenance.defragment.policy` to Automatic.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'NoSpace', holds: [] },
+    printed: true,
   },
 });
 

@@ -19,37 +19,19 @@ import { table } from '../../../support/rule-table.ts';
 
 const expandable = classesAre({ standard: true });
 const all = members(onVolume('a'), onVolume('b'), onVolume('c'));
-const grows = (name: string, nth: number, words: { action?: string } = {}) =>
-  ({
-    kind: 'act',
-    reason: 'GrowingVolume',
-    message: `The operator requests 16Gi instead of 8Gi for the volume of ${name} (${String(nth)} of 3).`,
-    ...words,
-    steps: [`GrowClaim ${name}`],
-  }) as const;
-const next = 'If a volume does not grow within ten minutes, the status says what you can do.';
-const waits = (message: string) =>
-  ({ kind: 'wait', reason: 'WaitingForVolume', message, next, holds: ['rollout'] }) as const;
-const fixed = (message: string) =>
-  ({
-    kind: 'stalled',
-    reason: 'VolumesCannotChange',
-    message: `${message}.`,
-    next: 'All members keep running on the volumes that they have.',
-    action:
-      'Set `spec.storage.updatePolicy: Replace`, and members on new volumes replace the old ones. Or set the spec back.',
-    holds: [],
-  }) as const;
+const grows = (name: string) => ({ kind: 'act', reason: 'GrowingVolume', steps: [`GrowClaim ${name}`] }) as const;
+const waits = { kind: 'wait', reason: 'WaitingForVolume', holds: ['rollout'] } as const;
+const fixed = { kind: 'stalled', reason: 'VolumesCannotChange', holds: [] } as const;
 const pendingSince = { fileSystemSince: 5_000 };
 const pending = asked('16Gi', pendingSince);
-const unseen = { action: 'If Kubernetes refuses the request, set `spec.storage.updatePolicy: Replace`.' };
 
 table(storage, {
   'all volumes have the size in the spec': { given: observed(expandable, all) },
   'volumes can be larger, for example if the driver rounds up': { given: observed(wants('4Gi'), expandable, all) },
   'the volume of a follower grows first': {
     given: observed(wants('16Gi'), expandable, all),
-    says: grows('shop-bbbbb', 1),
+    says: grows('shop-bbbbb'),
+    mentions: ['16Gi', '8Gi', '1 of 3'],
   },
   'the volume of the leader grows last': {
     given: observed(
@@ -57,15 +39,19 @@ table(storage, {
       expandable,
       members(onVolume('a'), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
-    says: grows('shop-aaaaa', 3),
+    says: grows('shop-aaaaa'),
+    mentions: ['16Gi', '8Gi', '3 of 3'],
   },
   'the next volume waits until the first has grown': {
     given: observed(wants('16Gi'), expandable, members(onVolume('a', asked('16Gi')), onVolume('b'), onVolume('c'))),
-    says: waits('The storage driver grows the volume of shop-aaaaa to 16Gi.'),
+    says: waits,
+    names: ['shop-aaaaa'],
+    mentions: ['16Gi'],
   },
   'the next volume grows when the first has grown': {
     given: observed(wants('16Gi'), expandable, members(onVolume('a', sized('16Gi')), onVolume('b'), onVolume('c'))),
-    says: grows('shop-bbbbb', 2),
+    says: grows('shop-bbbbb'),
+    mentions: ['2 of 3'],
   },
   'a volume that is larger than its request needs no request': {
     given: observed(
@@ -73,7 +59,8 @@ table(storage, {
       expandable,
       members(onVolume('a', claim({ capacity: 20 * 2 ** 30 })), onVolume('b', sized('16Gi')), onVolume('c')),
     ),
-    says: grows('shop-ccccc', 3),
+    says: grows('shop-ccccc'),
+    mentions: ['16Gi', '8Gi', '3 of 3'],
   },
   'the message has the error of the storage driver': {
     given: observed(
@@ -81,9 +68,8 @@ table(storage, {
       expandable,
       members(onVolume('a', asked('16Gi', { error: 'the backend is busy' })), onVolume('b'), onVolume('c')),
     ),
-    says: waits(
-      'shop-aaaaa: its volume must grow from 8Gi to 16Gi, but the storage driver reports: the backend is busy.',
-    ),
+    says: waits,
+    printed: true,
   },
   'while a member is down, only its volume grows: perhaps it is full': {
     given: observed(
@@ -91,7 +77,8 @@ table(storage, {
       expandable,
       members(onVolume('a'), onVolume('b'), onVolume('c', down('no space left on device', 'DiskFull'))),
     ),
-    says: grows('shop-ccccc', 1),
+    says: grows('shop-ccccc'),
+    mentions: ['1 of 3'],
   },
   'no other volume grows while a member is down': {
     given: observed(
@@ -99,13 +86,8 @@ table(storage, {
       expandable,
       members(onVolume('a'), onVolume('b'), onVolume('c', sized('16Gi'), unreachable())),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForVoters',
-      message: 'The volumes of shop-aaaaa and shop-bbbbb wait until shop-ccccc is healthy.',
-      next: 'The volumes then grow one after another.',
-      holds: ['rollout'],
-    },
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: ['rollout'] },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'volumes grow without quorum: perhaps they are full': {
     given: observed(
@@ -114,7 +96,8 @@ table(storage, {
       members(...['a', 'b', 'c'].map((short) => onVolume(short, down('no space left on device', 'DiskFull')))),
       withoutQuorum,
     ),
-    says: grows('shop-aaaaa', 1),
+    says: grows('shop-aaaaa'),
+    mentions: ['1 of 3'],
   },
   'the volume of a new member grows too': {
     given: observed(
@@ -123,12 +106,8 @@ table(storage, {
       expandable,
       members(...['a', 'b', 'c'].map((short) => onVolume(short, sized('16Gi'))), member('d', sized('8Gi'), held())),
     ),
-    says: {
-      kind: 'act',
-      reason: 'GrowingVolume',
-      message: 'The operator requests 16Gi instead of 8Gi for the volume of shop-ddddd (4 of 4).',
-      steps: ['GrowClaim shop-ddddd'],
-    },
+    says: { kind: 'act', reason: 'GrowingVolume', steps: ['GrowClaim shop-ddddd'] },
+    mentions: ['16Gi', '8Gi'],
   },
   'a PVC that is not bound yet needs no request': {
     given: observed(
@@ -162,16 +141,13 @@ table(storage, {
   },
   'with too many voters, only the volumes of voters that stay grow': {
     given: observed(withSpec({ size: 1 }), wants('16Gi'), expandable, all),
-    says: {
-      kind: 'act',
-      reason: 'GrowingVolume',
-      message: 'The operator requests 16Gi instead of 8Gi for the volume of shop-aaaaa (1 of 1).',
-      steps: ['GrowClaim shop-aaaaa'],
-    },
+    says: { kind: 'act', reason: 'GrowingVolume', steps: ['GrowClaim shop-aaaaa'] },
+    mentions: ['1 of 1'],
   },
   'the operator tries to grow a volume if it cannot read the StorageClass': {
     given: observed(wants('16Gi'), all),
-    says: grows('shop-bbbbb', 1, unseen),
+    says: grows('shop-bbbbb'),
+    mentions: ['1 of 3', 'spec.storage.updatePolicy'],
   },
   'the StorageClass does not allow growth': {
     given: observed(
@@ -179,14 +155,16 @@ table(storage, {
       classesAre({ standard: false }),
       members(onVolume('a'), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
-    says: fixed('shop-aaaaa: its volume must grow from 8Gi to 16Gi, but StorageClass standard does not allow that'),
+    says: fixed,
+    printed: true,
   },
   'a volume without StorageClass cannot grow': {
     given: observed(
       wants('16Gi'),
       members(onVolume('a', sized('8Gi', '')), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi'))),
     ),
-    says: fixed('shop-aaaaa: its volume must grow from 8Gi to 16Gi, but a volume without StorageClass cannot grow'),
+    says: fixed,
+    printed: true,
   },
   'after a refusal of the driver, no other volume grows': {
     given: observed(
@@ -194,9 +172,8 @@ table(storage, {
       expandable,
       members(onVolume('a', asked('16Gi', { infeasible: true, error: 'at most 10Gi' })), onVolume('b'), onVolume('c')),
     ),
-    says: fixed(
-      'shop-aaaaa: its volume must grow from 8Gi to 16Gi, but the storage driver cannot do that: at most 10Gi',
-    ),
+    says: fixed,
+    mentions: ['8Gi', '16Gi', '10Gi'],
   },
   'growth that takes ten minutes has failed': {
     given: observed(
@@ -205,7 +182,8 @@ table(storage, {
       members(onVolume('a', asked('16Gi')), onVolume('b'), onVolume('c')),
       since('growing shop-aaaaa', 600_000),
     ),
-    says: fixed('shop-aaaaa: its volume must grow from 8Gi to 16Gi, but has not grown for ten minutes'),
+    says: fixed,
+    printed: true,
   },
   'growth of a file system with a new Pod can fail too': {
     given: observed(
@@ -214,7 +192,7 @@ table(storage, {
       members(onVolume('a', pending, pod({ createdAt: 6_000 })), onVolume('b'), onVolume('c')),
       since('growing shop-aaaaa', 600_000),
     ),
-    says: fixed('shop-aaaaa: its volume must grow from 8Gi to 16Gi, but has not grown for ten minutes'),
+    says: fixed,
   },
   'growth that takes less than ten minutes is a wait': {
     given: observed(
@@ -223,14 +201,15 @@ table(storage, {
       members(onVolume('a', asked('16Gi')), onVolume('b'), onVolume('c')),
       since('growing shop-aaaaa', 599_999),
     ),
-    says: waits('The storage driver grows the volume of shop-aaaaa to 16Gi.'),
+    says: waits,
   },
   'another StorageClass, without permission to replace members': {
     given: observed(
       wants('8Gi', { storageClassName: 'fast' }),
       members(onVolume('a'), onVolume('b', sized('8Gi', 'fast')), onVolume('c', sized('8Gi', 'fast'))),
     ),
-    says: fixed('shop-aaaaa: its volume has StorageClass standard, and the spec asks for StorageClass fast'),
+    says: fixed,
+    printed: true,
   },
   'without a StorageClass in the spec, the volumes keep theirs': { given: observed(wants('8Gi'), all) },
   'other rules report members that are being replaced': {
@@ -242,22 +221,16 @@ table(storage, {
       withSpec({ rollout: { paused: true } }),
       members(onVolume('a'), onVolume('b', sized('8Gi', 'fast')), onVolume('c', sized('8Gi', 'fast'))),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'RolloutPaused',
-      message: 'shop-aaaaa: its volume has StorageClass standard, and the spec asks for StorageClass fast.',
-      next: 'The operator replaces no member while the rollout is paused.',
-      action: 'To continue, set `spec.rollout.paused` to false.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'RolloutPaused', holds: [] },
+    names: ['shop-aaaaa'],
   },
   'a pause of the rollout does not stop growth': {
     given: observed(wants('16Gi'), withSpec({ rollout: { paused: true } }), expandable, all),
-    says: grows('shop-bbbbb', 1),
+    says: grows('shop-bbbbb'),
   },
   'with updatePolicy Replace, volumes grow if they can': {
     given: observed(wants('16Gi', { updatePolicy: 'Replace' }), expandable, all),
-    says: grows('shop-bbbbb', 1),
+    says: grows('shop-bbbbb'),
   },
   'a Pod with the old quota needs no step of this rule': {
     given: observed(

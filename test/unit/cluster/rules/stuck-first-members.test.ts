@@ -22,10 +22,6 @@ import { table } from '../../../support/rule-table.ts';
 
 const started = { ...firstMembers, size: 3, members: ['a', 'b', 'c'].map(nameOf) };
 
-const untilReady = 'The members start together when all are ready. Until then, you can correct everything in the spec.';
-const correct =
-  'Fix what `status.members` says, or correct the spec: `kubectl -n prod edit etcdclusters.etcdoperator.dev/shop`.';
-
 const noImage = pending('its image cannot be pulled');
 const isTyping = down('etcd ended with code 2: flag provided but not defined: -no-such-flag');
 
@@ -49,49 +45,28 @@ table(bootstrap, {
         member('c', noImage, pod({ createdAt: now - 300_000 })),
       ),
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'NewMemberStuck',
-      message:
-        '1 of 3 first members are ready to start. Waiting for shop-bbbbb and shop-ccccc (its image cannot be pulled).',
-      next: untilReady,
-      action: correct,
-      holds: rulesWithout(['running members']),
-    },
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesWithout(['running members']) },
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    commands: ['kubectl -n prod edit etcdclusters.etcdoperator.dev/shop'],
   },
   'etcd refuses a flag at the first start: a person must act': {
     given: observed(withTickets(isTyping), startedBefore(60_000)),
-    says: {
-      kind: 'stalled',
-      reason: 'NewMemberStuck',
-      message:
-        'The first members do not start. Waiting for shop-aaaaa, shop-bbbbb and shop-ccccc (etcd ended with code 2: flag provided but not defined: -no-such-flag).',
-      next: 'The kubelets try again and again.',
-      action: correct,
-      holds: rulesWithout(['started members']),
-    },
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: rulesWithout(['started members']) },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
   },
   'in the first minute, etcd can end while it looks for the other members': {
     given: observed(withTickets(isTyping), startedBefore(59_999)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForStart',
-      message:
-        'The first members are starting. Waiting for shop-aaaaa, shop-bbbbb and shop-ccccc (etcd ended with code 2: flag provided but not defined: -no-such-flag).',
-      holds: rulesWithout(['started members']),
-    },
+    says: { kind: 'wait', reason: 'WaitingForStart', holds: rulesWithout(['started members']) },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    mentions: ['etcd ended with code 2'],
   },
   'a member was killed at its first start, before it had any data: the user must create the cluster again': {
     given: observed(withTickets(running(), unreachable('no answer', { hasEmptyLog: true })), startedBefore(60_000)),
-    says: {
-      kind: 'stalled',
-      reason: 'BootstrapInterrupted',
-      message:
-        'The new cluster cannot start: shop-aaaaa, shop-bbbbb and shop-ccccc ended before etcd had written its first data. No client has written data yet.',
-      action:
-        'Run `kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb pvc/shop-ccccc`, and create the cluster again.',
-      holds: rulesWithout('everything'),
-    },
+    says: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: rulesWithout('everything') },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    commands: [
+      'kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb pvc/shop-ccccc',
+    ],
   },
   'one member possibly has data: nothing says that the cluster can be deleted': {
     given: observed(
@@ -102,25 +77,12 @@ table(bootstrap, {
       ),
       startedBefore(60_000),
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'Unreachable',
-      message:
-        'The first members run, but do not answer the operator: shop-aaaaa, shop-bbbbb and shop-ccccc (no answer).',
-      next: 'The operator continues when they answer.',
-      action:
-        'Find what blocks ports 2379 to 2381 of the Pods: a NetworkPolicy (`kubectl -n prod get networkpolicies`), or a missing route.',
-      holds: rulesWithout(['started members']),
-    },
+    says: { kind: 'stalled', reason: 'Unreachable', holds: rulesWithout(['started members']) },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    commands: ['kubectl -n prod get networkpolicies'],
   },
   'the spec was corrected, and the members have new Pods': {
     given: observed(withTickets(pending('its container is being created')), startedBefore(600_000)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForStart',
-      message:
-        'The first members are starting. Waiting for shop-aaaaa, shop-bbbbb and shop-ccccc (its container is being created).',
-      holds: rulesWithout(['started members']),
-    },
+    says: { kind: 'wait', reason: 'WaitingForStart', holds: rulesWithout(['started members']) },
   },
 });

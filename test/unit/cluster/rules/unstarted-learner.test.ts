@@ -38,7 +38,6 @@ table(unstartedLearner, {
     says: {
       kind: 'act',
       reason: 'StartingLearner',
-      message: 'The operator starts the new member shop-bbbbb as a learner.',
       steps: ['Latch shop-bbbbb', 'WriteTicket shop-bbbbb', 'TouchPod shop-bbbbb'],
     },
   },
@@ -49,12 +48,7 @@ table(unstartedLearner, {
         member('b', added(), held(), latch({ memberID: 'b1', claimUID: 'claim-b' }), ticket({ joins: ['a'] })),
       ),
     ),
-    says: {
-      kind: 'act',
-      reason: 'StartingLearner',
-      message: 'The operator starts the new member shop-bbbbb as a learner.',
-      steps: ['WriteTicket shop-bbbbb', 'TouchPod shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'StartingLearner', steps: ['WriteTicket shop-bbbbb', 'TouchPod shop-bbbbb'] },
   },
   'the learner is starting': {
     given: observed(
@@ -69,49 +63,27 @@ table(unstartedLearner, {
         ),
       ),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The new member shop-bbbbb has not joined yet: its container is being created.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    names: ['shop-bbbbb'],
+    commands: [],
   },
   'the learner has no Pod yet': {
     given: observed(members(member('a', voter()), member('b', added(), noPod()))),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The new member shop-bbbbb has not joined yet: it has no Pod.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    commands: [],
   },
   'the learner has lost PVC and Pod: it is removed': {
     given: observed(members(member('a', voter()), member('b', added(), noClaim(), noPod()))),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message: 'The operator removes the learner shop-bbbbb, which never started: its PVC is deleted.',
-      steps: ['RemoveLearner shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
   },
   'the PVC is being deleted: the learner is removed': {
     given: observed(members(member('a', voter()), member('b', added(), claim({ deleting: true })))),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message: 'The operator removes the learner shop-bbbbb, which never started: its PVC is being deleted.',
-      steps: ['RemoveLearner shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
   },
   'the PVC belongs to an earlier member: the learner is removed': {
     given: observed(members(member('a', voter()), member('b', added(), latch({ memberID: 'b0' })))),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message:
-        'The operator removes the learner shop-bbbbb, which never started: its PVC belongs to an earlier member with the same name.',
-      steps: ['RemoveLearner shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
+    printed: true,
   },
   'the node is down for 30 s: the learner is removed, so that another one can start elsewhere': {
     given: observed(
@@ -119,65 +91,41 @@ table(unstartedLearner, {
       nodeIs('b', { ready: false }),
       since('stuck b1', minutes / 2),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message: 'The operator removes the learner shop-bbbbb, which never started: its node node-b is not ready.',
-      steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
+    mentions: ['node-b'],
   },
   'the node is down for less than 30 s: the operator waits': {
     given: observed(members(member('a', voter()), started), nodeIs('b', { ready: false }), since('stuck b1', 29_999)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The new member shop-bbbbb has not joined yet: no answer within 3 s (its node node-b is not ready).',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    commands: [],
+    printed: true,
   },
   'the node is not ready, but the learner answers: the operator waits': {
     given: observed(
       members(member('a', voter()), member('b', added(), running(), ticket({ joins: ['a', 'b'] }), noted)),
       nodeIs('b', { ready: false }),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The new member shop-bbbbb has not joined yet: it answers (its node node-b is not ready).',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    commands: [],
+    printed: true,
   },
   'no progress within recovery.replaceAfter: the learner is removed': {
     given: observed(
       members(member('a', voter()), { ...started, latch: { ...started.latch, removed: 'NeverJoined' } }),
       since('stuck b1', 5 * minutes),
     ),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message: 'The operator removes the learner shop-bbbbb, which never started: it has made no progress for 5m.',
-      steps: ['RemoveLearner shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['RemoveLearner shop-bbbbb'] },
   },
   'the size is reached without the learner: the learner is removed': {
     given: observed(withSpec({ size: 1 }), members(member('a', voter()), started)),
-    says: {
-      kind: 'act',
-      reason: 'RemovingLearner',
-      message: 'The operator removes the learner shop-bbbbb, which never started: the wanted size is 1.',
-      steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'],
-    },
+    says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
   },
   'after 30 s, the message says what to check, and when the learner is replaced': {
     given: observed(members(member('a', voter()), started), since('stuck b1', minutes / 2)),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The new member shop-bbbbb has not joined yet: no answer within 3 s.',
-      next: 'If the member does not join within 5m, the operator replaces it.',
-      action: 'The member must reach the others by name on port 2380. Read its log: `kubectl -n prod logs shop-bbbbb`.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    mentions: ['no answer within 3 s'],
+    commands: ['kubectl -n prod logs shop-bbbbb'],
+    waitsMs: 270_000,
   },
   'with recovery.replaceAfter: Never, the user must remove the learner': {
     given: observed(
@@ -185,15 +133,9 @@ table(unstartedLearner, {
       members(member('a', voter()), started),
       since('stuck b1', 60 * minutes),
     ),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForLearner',
-      message: 'The new member shop-bbbbb has not joined yet: no answer within 3 s.',
-      next: 'The operator never removes shop-bbbbb (recovery.replaceAfter: Never), and no other member can join now.',
-      action:
-        'Read the log of shop-bbbbb, or remove the member: `kubectl -n prod exec shop-aaaaa -- etcdctl member remove b1`.',
-      holds: [],
-    },
+    says: { kind: 'wait', reason: 'WaitingForLearner', holds: [] },
+    mentions: ['no answer within 3 s', 'recovery.replaceAfter'],
+    commands: ['kubectl -n prod exec shop-aaaaa -- etcdctl member remove b1'],
   },
   'a learner that has joined': {
     given: observed(members(member('a', voter()), member('b', learner()))),

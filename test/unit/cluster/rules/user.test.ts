@@ -8,31 +8,29 @@ const asks = running({ asksForUser: true });
 const asking = members(member('a', voter()), member('b', voter(), asks), member('c', voter(), asks));
 const holds = ['space', 'unstarted-learner', 'departures', 'learners', 'scale', 'authentication', 'defragmentation'];
 
-const says = (field: string, client: string) =>
-  ({
-    kind: 'stalled',
-    reason: 'AuthenticationOn',
-    message: `etcd asks for a user. Set spec.tls.client.${field}.`,
-    next: 'Until then the operator restarts members, but cannot add, replace or remove any.',
-    action: `Run \`kubectl -n prod patch etcdclusters.etcdoperator.dev/shop --type=merge -p '{"spec":{"tls":{"client":{${client}}}}}'\`.`,
-    holds,
-  }) as const;
+const says = { kind: 'stalled', reason: 'AuthenticationOn', holds } as const;
 
 table(user, {
   'no member asks': { given: observed() },
-  'without TLS': { given: observed(asking), says: says('mode to Allow', '"mode":"Allow"') },
+  'without TLS': {
+    given: observed(asking),
+    says,
+    mentions: ['spec.tls.client.mode'],
+    commands: [
+      'kubectl -n prod patch etcdclusters.etcdoperator.dev/shop --type=merge -p \'{"spec":{"tls":{"client":{"mode":"Allow"}}}}\'',
+    ],
+  },
   'with TLS, but without client certificates': {
     given: observed(asking, withSpec({ tls: tlsSpec('Allow', 'Disabled', { requireCertificate: false }) })),
-    says: says('requireCertificate to true', '"requireCertificate":true'),
+    says,
+    mentions: ['spec.tls.client.requireCertificate'],
+    commands: [
+      'kubectl -n prod patch etcdclusters.etcdoperator.dev/shop --type=merge -p \'{"spec":{"tls":{"client":{"requireCertificate":true}}}}\'',
+    ],
   },
   'members that get TLS': {
     given: observed(asking, withSpec({ tls: tlsSpec('Allow', 'Disabled') })),
-    says: {
-      kind: 'wait',
-      reason: 'WaitingForAuthentication',
-      message: 'etcd asks for a user. shop-bbbbb and shop-ccccc restart with client TLS.',
-      next: 'The operator then adds, replaces and removes members again.',
-      holds,
-    },
+    says: { kind: 'wait', reason: 'WaitingForAuthentication', holds },
+    names: ['shop-bbbbb', 'shop-ccccc'],
   },
 });

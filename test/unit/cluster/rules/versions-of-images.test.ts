@@ -19,14 +19,9 @@ table(rollout, {
       ),
       wants('3.6.16'),
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'RolloutStalled',
-      message: 'The rollout has stopped at shop-bbbbb: it runs etcd 3.5.34 instead of 3.6.16.',
-      next: 'shop-aaaaa and shop-ccccc keep running with the old spec.',
-      action: 'Fix or revert the spec. The rollout then continues.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'RolloutStalled', holds: [] },
+    commands: [],
+    printed: true,
   },
   'a changed image in one Pod changes no other member': {
     given: observed(
@@ -37,14 +32,9 @@ table(rollout, {
       ),
       withoutVersion,
     ),
-    says: {
-      kind: 'stalled',
-      reason: 'RolloutStalled',
-      message:
-        'A person or another tool has changed the image of a Pod. shop-bbbbb: it runs etcd 3.7.3 instead of 3.6.16.',
-      action:
-        'Run `kubectl -n prod delete pod shop-bbbbb`. The new Pod has the right image. To change the version, set `spec.version`.',
-      holds: [],
-    },
+    says: { kind: 'stalled', reason: 'RolloutStalled', holds: [] },
+    names: ['shop-bbbbb'],
+    mentions: ['3.7.3', 'spec.version'],
+    commands: ['kubectl -n prod delete pod shop-bbbbb'],
   },
 });
