@@ -2,6 +2,7 @@
 // need. So a member never gets a certificate before all members trust its CA. Pure.
 import { earlierMs, nextStep, type Authority, type AuthorityStep } from '../../pki/authority.ts';
 import { blocksIn, certificateFacts, certificatesIn, type CertificateFacts } from '../../pki/certificate.ts';
+import { specDefaults } from '../../crd/gen/defaults.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { isOverdue, renewalOf, type Renewal } from '../../pki/renewal.ts';
 import { durationMs } from '../../values/duration.ts';
@@ -272,12 +273,10 @@ function firstEnd(o: Observed, sides: readonly Side[]): string | undefined {
 const endOf = (leaf: LeafSeen | undefined): readonly number[] =>
   leaf?.certificate === undefined ? [] : [leaf.certificate.endsAt];
 
-/** Defaults where an invalid spec has none. */
-export const durationOf = ({ cluster: { spec } }: Observed): number => hoursOr(spec.tls?.duration, 2160);
-const renewBeforeMs = (o: Observed): number =>
-  Math.min(hoursOr(o.cluster.spec.tls?.renewBefore, 720), durationOf(o) / 2);
+/** After `tls` is removed from the spec, members need certificates until they have restarted. */
+const { duration, renewBefore } = specDefaults.properties.tls.properties;
 
-const hoursOr = (text: string | undefined, hours: number): number => {
-  const found = durationMs(text ?? '');
-  return found > 0 ? found : hours * 3_600_000;
-};
+export const durationOf = ({ cluster: { spec } }: Observed): number =>
+  durationMs(spec.tls?.duration ?? duration.default);
+const renewBeforeMs = ({ cluster: { spec } }: Observed): number =>
+  durationMs(spec.tls?.renewBefore ?? renewBefore.default);

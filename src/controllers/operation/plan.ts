@@ -55,8 +55,6 @@ const unknownType = (type: string): string =>
 function afterwards({ operation: { spec }, now }: Observed, completedAt: number): Plan {
   if (spec.ttlAfterFinished === undefined) return { kind: 'over' };
   const until = completedAt + durationMs(spec.ttlAfterFinished);
-  // An older CRD accepts values that are no duration. Then the operator deletes nothing.
-  if (Number.isNaN(until)) return { kind: 'over' };
   return until <= now ? { kind: 'delete' } : { kind: 'over', until };
 }
 

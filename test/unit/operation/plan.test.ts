@@ -214,7 +214,6 @@ describe('a complete operation', () => {
     ['is kept', undefined, { kind: 'over' }],
     ['is kept until `ttlAfterFinished`', '31s', { kind: 'over', until: asked + 61_000 }],
     ['is then deleted', '30s', { kind: 'delete' }],
-    ['is kept if the time is invalid', 'soon', { kind: 'over' }],
   ])('%s', (_, ttl, decided) => {
     expect(plan(bare(done, ttl))).toEqual(decided);
   });

@@ -30,11 +30,11 @@ export function decisionOf(o: Observed): Decision | undefined {
 /** When the spec decides. Undefined: never. */
 export function dueAt(o: Observed): number | undefined {
   const { spec, status } = o.cluster;
-  const { policy = 'Manual', after = '30m' } = spec.recovery.quorumLoss ?? {};
+  const { quorumLoss } = spec.recovery;
   const since = status?.quorumLoss?.sinceTime;
-  return policy === 'Manual' || since === undefined || isForPerson(o)
+  return quorumLoss === undefined || quorumLoss.policy === 'Manual' || since === undefined || isForPerson(o)
     ? undefined
-    : milliseconds(since) + durationMs(after);
+    : milliseconds(since) + durationMs(quorumLoss.after);
 }
 
 const isForPerson = (o: Observed): boolean => isOnlyLearnerLeft(o) || isLeaderless(o) || isDataInDoubt(o);

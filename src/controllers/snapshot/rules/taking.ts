@@ -25,8 +25,6 @@ export function taking(o: Observed): Plan {
   if (progress === undefined || progress.kind === 'succeeded' || progress.kind === 'failed') return decided;
   const { timeout } = o.snapshot.spec;
   const leftMs = startedAt(o.snapshot, o.now) + durationMs(timeout) - o.now;
-  // An older CRD accepts values that are no duration. Then there is no end.
-  if (Number.isNaN(leftMs)) return decided;
   if (leftMs > 0) return { ...decided, againMs: Math.min(decided.againMs ?? leftMs, leftMs) };
   // Between two attempts, the last failure says more than the next attempt.
   const words = progress.kind === 'stalled' ? progress.message : (lastWords(o) ?? progress.message);
