@@ -16,12 +16,12 @@ export class Failure extends Error {
 const longest = 1_000;
 
 export function answerTo(error: unknown): Answer {
-  const [reason, message] = explain(error);
+  const [reason, message] = reasonAndMessage(error);
   return { ok: false, reason, message: message.slice(0, longest) };
 }
 
 /** With a whole sentence for the status. */
-function explain(error: unknown): readonly [FailureReason, string] {
+function reasonAndMessage(error: unknown): readonly [FailureReason, string] {
   if (error instanceof Failure) return [error.reason, error.message];
   const words = (error instanceof Error ? error.message : String(error)).replace(/[\s.]+$/, '');
   if (error instanceof StoreError) return [storeReasons[error.code], `The store cannot be used: ${words}.`];

@@ -1,5 +1,5 @@
 // The controller of certificates, for tests of the whole loop.
-import { reconcile } from '../../src/controllers/certificates/reconcile.ts';
+import { reconcileCertificates } from '../../src/controllers/certificates/reconcile.ts';
 import type { EtcdClusterSpec } from '../../src/crd/etcdcluster.ts';
 import type { Kube } from '../../src/kube/kube.ts';
 import { at, type Around, type Operator } from './loop.ts';
@@ -12,7 +12,7 @@ export class Certificates extends Passes {
   constructor(ground: { readonly kube: Kube; readonly now: number }, around?: Around) {
     const issuerAt = () => Promise.resolve(this.shown);
     const sources = { kube: ground.kube, domain: 'cluster.local', now: () => ground.now, issuerAt, last: new Map() };
-    super(ground, (ports, key) => reconcile({ ...ports, sources }, key), around);
+    super(ground, (ports, key) => reconcileCertificates({ ...ports, sources }, key), around);
   }
 
   pass({ namespace, name } = at): Promise<void> {

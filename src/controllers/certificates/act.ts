@@ -21,13 +21,13 @@ import { issueAuthority, issueLeaf, issueRevocationList } from '../../pki/issue.
 import { rfc3339 } from '../../values/time.ts';
 import type { Look } from './observe.ts';
 import { requests, wantedRequest } from './cert-manager.ts';
-import { besideLeaf, durationOf, type Step } from './plan.ts';
+import { besideLeaf, durationOf, type CertificateStep } from './plan.ts';
 import { dataOf, isOwnedBy, joined, metadataOf, ownerOf, refusalIn } from './stored.ts';
 import type { Side, WantedLeaf } from './wanted.ts';
 
-type Do<K> = Extract<Step, { kind: K }>;
+type Do<K> = Extract<CertificateStep, { kind: K }>;
 
-type Execute = { readonly [K in Step['kind']]: (kube: Kube, look: Look, step: Do<K>) => Promise<unknown> };
+type Execute = { readonly [K in CertificateStep['kind']]: (kube: Kube, look: Look, step: Do<K>) => Promise<unknown> };
 
 const executions: Execute = {
   ChangeAuthority: changeAuthority,
@@ -41,8 +41,11 @@ const executions: Execute = {
   Request: request,
 };
 
-export const execute = <K extends Step['kind']>(kube: Kube, look: Look, step: Do<K>): Promise<unknown> =>
-  executions[step.kind](kube, look, step);
+export const executeCertificateStep = <K extends CertificateStep['kind']>(
+  kube: Kube,
+  look: Look,
+  step: Do<K>,
+): Promise<unknown> => executions[step.kind](kube, look, step);
 
 async function changeAuthority(kube: Kube, look: Look, { side, step }: Do<'ChangeAuthority'>): Promise<unknown> {
   const secret = look.stored.authorities[side];

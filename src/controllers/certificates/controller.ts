@@ -4,7 +4,7 @@ import { issuerAt } from '../../etcd/shown-certificate.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
 import { portsOf } from '../passes.ts';
-import { reconcile, type Ports } from './reconcile.ts';
+import { reconcileCertificates, type CertificatePorts } from './reconcile.ts';
 
 export interface CertificateOptions extends ControllerOptions {
   /** The DNS domain of the Kubernetes cluster. */
@@ -30,10 +30,10 @@ export function startCertificates(options: CertificateOptions): Controller {
       if (spec?.clusterName !== undefined) loop.ring(`${metadata?.namespace ?? ''}/${spec.clusterName}`);
       else if (spec?.tls !== undefined || status?.tls !== undefined) loop.ring(keyOf(object));
     },
-    pass: (key) => reconcile(ports, key),
+    pass: (key) => reconcileCertificates(ports, key),
   });
   const { kube, domain } = options;
-  const ports: Ports = portsOf(options, loop, 'cluster', {
+  const ports: CertificatePorts = portsOf(options, loop, 'cluster', {
     kube,
     domain,
     issuerAt,

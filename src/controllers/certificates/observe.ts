@@ -22,7 +22,7 @@ import { blocksIn, certificatesIn } from '../../pki/certificate.ts';
 import { milliseconds } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { keyOf } from '../loop.ts';
-import type { Observed } from './observed.ts';
+import type { ObservedCertificates } from './observed.ts';
 import {
   authoritySeen,
   isOwnedBy,
@@ -48,7 +48,7 @@ import {
   type Side,
 } from './wanted.ts';
 
-export interface Sources {
+export interface CertificateSources {
   readonly kube: Kube;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
@@ -61,12 +61,12 @@ export interface Sources {
 }
 
 export interface Look {
-  readonly observed: Observed;
+  readonly observed: ObservedCertificates;
   readonly stored: Stored;
 }
 
 /** Undefined if the cluster does not exist, is being deleted, or needs no certificates. */
-export async function observe(sources: Sources, at: Required<Name>): Promise<Look | undefined> {
+export async function observeCertificates(sources: CertificateSources, at: Required<Name>): Promise<Look | undefined> {
   const { kube, now, domain } = sources;
   const cluster = await clusterWithTLS(kube, at);
   if (cluster === undefined) {
@@ -92,7 +92,7 @@ export async function observe(sources: Sources, at: Required<Name>): Promise<Loo
     authoritySeen(authorities[side], inUse(side, { published, pods: podList.items, leaves: leavesSeen, given }));
   const members = [...podList.items, ...(published === undefined ? [] : withoutPod(claimList.items, podList.items))];
   const seen = { peer: authorityOf('peer'), client: authorityOf('client') };
-  const observed: Observed = {
+  const observed: ObservedCertificates = {
     now: now(),
     cluster,
     domain,
@@ -113,7 +113,7 @@ export async function observe(sources: Sources, at: Required<Name>): Promise<Loo
   return { observed, stored };
 }
 
-const seenOf = (cluster: EtcdCluster, leaves: Stored['leaves']): Observed['leaves'] =>
+const seenOf = (cluster: EtcdCluster, leaves: Stored['leaves']): ObservedCertificates['leaves'] =>
   Object.fromEntries(
     Object.entries(leaves).flatMap(([name, secret]) =>
       secret === undefined ? [] : [[name, leafSeen(cluster, secret)]],
@@ -134,7 +134,7 @@ const conflict = (object: string): string =>
 function reportIn(
   cluster: EtcdCluster,
   trust: ConfigMap | undefined,
-): Pick<Observed, 'reported' | 'wasRefused' | 'published'> {
+): Pick<ObservedCertificates, 'reported' | 'wasRefused' | 'published'> {
   if (trust === undefined || !isOwnedBy(cluster, trust)) return { reported: [] };
   const published = publishedIn(trust);
   return {
@@ -157,7 +157,7 @@ async function rotationOf(
   kube: Kube,
   { namespace, name }: Required<Name>,
   now: number,
-): Promise<Pick<Observed, 'rotationAskedAt'>> {
+): Promise<Pick<ObservedCertificates, 'rotationAskedAt'>> {
   const found = await orUnknown(kube.list(etcdOperations, { namespace }));
   const asked = (found?.items ?? [])
     .filter(({ spec, status }) => spec.clusterName === name && isOpenRotation(spec.type, status?.completionTime))
@@ -210,8 +210,8 @@ function bundlesOf(members: readonly KubeObject[], side: Side): readonly string[
 const trustedBy = (members: readonly KubeObject[], side: Side): readonly (readonly string[])[] =>
   bundlesOf(members, side).map((bundle) => certificatesIn(bundle).map(({ digest }) => digest));
 
-interface Around extends Pick<Observed, 'leaves'> {
-  readonly published: Observed['published'] | undefined;
+interface Around extends Pick<ObservedCertificates, 'leaves'> {
+  readonly published: ObservedCertificates['published'] | undefined;
   readonly pods: readonly Pod[];
   readonly given: Given;
 }
@@ -230,10 +230,10 @@ function inUse(side: Side, { published, pods: running, leaves, given: { trustedC
 
 /** Each connection is a line in the log of a member, so the operator connects only before it forgets a CA. */
 async function shownBy(
-  { issuerAt, now }: Sources,
+  { issuerAt, now }: CertificateSources,
   all: readonly Pod[],
-  { peer, client }: Observed['authorities'],
-): Promise<Observed['shown']> {
+  { peer, client }: ObservedCertificates['authorities'],
+): Promise<ObservedCertificates['shown']> {
   const isDue = ({ former, formerUntil = 0 }: Authority) => former.length > 0 && now() >= formerUntil;
   const at = async (port: number, speaks: (notes: Readonly<Record<string, string>>) => boolean) => {
     const hosts = all.flatMap(({ metadata, status }) =>

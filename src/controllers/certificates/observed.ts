@@ -4,7 +4,7 @@ import type { Authority } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
 import type { LeafName, Side } from './wanted.ts';
 
-export interface Observed {
+export interface ObservedCertificates {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
   /** With all defaults. */

@@ -8,7 +8,7 @@ import { isOverdue, renewalOf, type Renewal } from '../../pki/renewal.ts';
 import { durationMs } from '../../values/duration.ts';
 import { same } from '../../values/same.ts';
 import { rfc3339 } from '../../values/time.ts';
-import type { LeafSeen, Observed, Published } from './observed.ts';
+import type { LeafSeen, ObservedCertificates, Published } from './observed.ts';
 import { joined } from './stored.ts';
 import {
   certificateUsers,
@@ -21,7 +21,7 @@ import {
   type WantedLeaf,
 } from './wanted.ts';
 
-export type Step =
+export type CertificateStep =
   | { readonly kind: 'ChangeAuthority'; readonly side: Side; readonly step: AuthorityStep }
   /** The CA lives as long as the PVCs of the members: their owners keep the Secret. */
   | { readonly kind: 'KeepAuthority'; readonly side: Side }
@@ -39,9 +39,9 @@ export type Step =
   | { readonly kind: 'Publish'; readonly published: Published; readonly problems: readonly string[] };
 
 /** Steps that do not depend on each other. Empty: nothing to do. */
-export function plan(o: Observed): readonly Step[] {
+export function planCertificates(o: ObservedCertificates): readonly CertificateStep[] {
   const sides = sidesInUse(o.cluster);
-  if (o.taken.some((object) => !isForUser(o.cluster, object))) return report(o, o.published);
+  if (o.taken.some((object) => !isForUser(o.cluster, object))) return publishIfChanged(o, o.published);
   const groups = [
     sides.flatMap((side) => authoritySteps(o, side)),
     sides.includes('client') && !o.isRequested
@@ -55,13 +55,13 @@ export function plan(o: Observed): readonly Step[] {
 }
 
 /** A user is noted before it gets a certificate. So the operator finds each certificate again that it has to delete. */
-const leavesInUse = (o: Observed): readonly WantedLeaf[] =>
+const leavesInUse = (o: ObservedCertificates): readonly WantedLeaf[] =>
   wantedLeaves(o.cluster, o.domain)
     .filter(({ side }) => sidesInUse(o.cluster).includes(side))
     .filter(({ name, commonName }) => !name.startsWith('user-') || o.published?.users.includes(commonName) === true)
     .filter(({ secret }) => !o.taken.includes(`Secret/${secret}`));
 
-function formerUsers({ cluster, published, leaves }: Observed): readonly WantedLeaf[] {
+function formerUsers({ cluster, published, leaves }: ObservedCertificates): readonly WantedLeaf[] {
   const wanted = certificateUsers(cluster);
   const former = (published?.users ?? []).filter((user) => !wanted.includes(user));
   return former
@@ -69,7 +69,7 @@ function formerUsers({ cluster, published, leaves }: Observed): readonly WantedL
     .filter(({ name }) => leaves[name] !== undefined);
 }
 
-function authoritySteps(o: Observed, side: Side): readonly Step[] {
+function authoritySteps(o: ObservedCertificates, side: Side): readonly CertificateStep[] {
   const authority = o.authorities[side];
   // Members learn of the next CA before they are asked whether they trust it.
   const isPublished = isNew(o, side) || o.published?.bundles[side] === trustOf(o, side);
@@ -84,14 +84,14 @@ function authoritySteps(o: Observed, side: Side): readonly Step[] {
   return hasOwners(o, authority.owners) ? [] : [{ kind: 'KeepAuthority', side }];
 }
 
-const isAsked = ({ rotationAskedAt = 0 }: Observed, { issuer }: Authority): boolean =>
+const isAsked = ({ rotationAskedAt = 0 }: ObservedCertificates, { issuer }: Authority): boolean =>
   issuer !== undefined && createdAt(issuer) < rotationAskedAt;
 
 /**
  * Applications get the next CA in the Secret with their certificate. Many read it only when they start. So they have as long as a certificate
  * is valid, but not when a key is lost, or possibly stolen. Both sides change together, because members restart for each change.
  */
-function isNextKnown(o: Observed, side: Side): boolean {
+function isNextKnown(o: ObservedCertificates, side: Side): boolean {
   const { issuer, next, former } = o.authorities[side];
   // Applications read the next CA beside their certificate. Without the Secret, only the next CA can issue another one.
   const isFirst = issuer === undefined && (former.length === 0 || o.leaves.client === undefined);
@@ -103,13 +103,13 @@ function isNextKnown(o: Observed, side: Side): boolean {
 /** Half a year. Otherwise certificates of two years would end with the former CA before the next CA issues any. */
 const knownMs = 4_380 * 3_600_000;
 
-function isWritten({ now, leaves: { client } }: Observed, side: Side, next: CertificateFacts): boolean {
+function isWritten({ now, leaves: { client } }: ObservedCertificates, side: Side, next: CertificateFacts): boolean {
   if (client === undefined || now - client.writtenAt < readMs) return false;
   return side === 'peer' || certificatesIn(client.bundle).some(({ digest }) => digest === next.digest);
 }
 
 /** Kubelets and applications read a new certificate a while after it was written. What members show is also seen. */
-function isFormerInUse(o: Observed, side: Side): boolean {
+function isFormerInUse(o: ObservedCertificates, side: Side): boolean {
   const { former } = o.authorities[side];
   const isOld = (issuer: string | undefined) => former.some(({ subject }) => subject === issuer);
   const leaves = leavesInUse(o).flatMap((leaf) => (leaf.side === side ? (o.leaves[leaf.name] ?? []) : []));
@@ -121,16 +121,16 @@ function isFormerInUse(o: Observed, side: Side): boolean {
 
 const createdAt = ({ startsAt }: CertificateFacts): number => startsAt + earlierMs;
 
-const hasOwners = ({ owners: wanted }: Pick<Observed, 'owners'>, owners: readonly string[]): boolean =>
+const hasOwners = ({ owners: wanted }: Pick<ObservedCertificates, 'owners'>, owners: readonly string[]): boolean =>
   wanted.every(({ uid }) => owners.includes(uid));
 
 /** The CAs that members trust. Undefined while one of the spec is missing. */
-function trustOf({ authorities, trustedCAs }: Observed, side: Side): string | undefined {
+function trustOf({ authorities, trustedCAs }: ObservedCertificates, side: Side): string | undefined {
   if (side === 'peer') return authorities.peer.bundle;
   return trustedCAs === undefined ? undefined : authorities.client.bundle + trustedCAs;
 }
 
-function leafSteps(o: Observed, leaf: WantedLeaf): readonly Step[] {
+function leafSteps(o: ObservedCertificates, leaf: WantedLeaf): readonly CertificateStep[] {
   const [due] = isGiven(o, leaf) ? copy(o, leaf) : issue(o, leaf);
   if (due !== undefined) return [due];
   const found = o.leaves[leaf.name];
@@ -138,10 +138,10 @@ function leafSteps(o: Observed, leaf: WantedLeaf): readonly Step[] {
   return isCurrent ? [] : [{ kind: 'WriteBundle', leaf }];
 }
 
-const isGiven = ({ cluster: { spec } }: Observed, { name }: Pick<WantedLeaf, 'name'>): boolean =>
+const isGiven = ({ cluster: { spec } }: ObservedCertificates, { name }: Pick<WantedLeaf, 'name'>): boolean =>
   name === 'server' && spec.tls !== undefined && spec.tls.client.issuer.type !== 'Operator';
 
-function issue(o: Observed, leaf: WantedLeaf): readonly Step[] {
+function issue(o: ObservedCertificates, leaf: WantedLeaf): readonly CertificateStep[] {
   const { issuer } = o.authorities[leaf.side];
   // Until the next CA is trusted, the certificates of the lost one stay. Without them, no Pod could start.
   if (issuer === undefined) return o.lost.includes(leaf.name) ? [{ kind: 'BringBack', leaf }] : [];
@@ -156,21 +156,25 @@ function issue(o: Observed, leaf: WantedLeaf): readonly Step[] {
 }
 
 /** Many applications read the CAs only when they start. So members show a certificate of the former CA for as long as possible. */
-function formerIssuer({ now, authorities: { client }, leaves: { server } }: Observed): string | undefined {
+function formerIssuer({ now, authorities: { client }, leaves: { server } }: ObservedCertificates): string | undefined {
   const issuer = server?.certificate?.issuer;
   const isFormer = client.former.some(({ subject }) => subject === issuer);
   return isFormer && now < (client.formerUntil ?? 0) ? issuer : undefined;
 }
 
 /** A list that was deleted still counts. */
-const hasRevocationList = ({ revocationList }: Observed, { name }: WantedLeaf, found: LeafSeen): boolean =>
+const hasRevocationList = ({ revocationList }: ObservedCertificates, { name }: WantedLeaf, found: LeafSeen): boolean =>
   name !== 'server' || revocationList === undefined || found.revocationList === revocationList;
 
 /** Kubelets and applications read changed Secrets within this time. */
 const readMs = 600_000;
 
 /** When the next wait for readers ends, if there is one; milliseconds since the epoch. */
-export function readersReadyAt({ now, authorities: { peer, client }, leaves }: Observed): number | undefined {
+export function readersReadyAt({
+  now,
+  authorities: { peer, client },
+  leaves,
+}: ObservedCertificates): number | undefined {
   const written = [peer.next, client.next].flatMap((next) => (next === undefined ? [] : [createdAt(next)]));
   const leavesWritten = [leaves.client, leaves.server].flatMap((leaf) => leaf?.writtenAt ?? []);
   const ends = [...written, ...leavesWritten].map((at) => at + readMs).filter((end) => end > now);
@@ -178,7 +182,7 @@ export function readersReadyAt({ now, authorities: { peer, client }, leaves }: O
 }
 
 /** Clients know the CA of the new certificate before members show it. After its end, the former certificate is of no use to clients. */
-function copy({ now, issued, leaves }: Observed, leaf: WantedLeaf): readonly Step[] {
+function copy({ now, issued, leaves }: ObservedCertificates, leaf: WantedLeaf): readonly CertificateStep[] {
   const shown = leaves.server?.certificate;
   if (issued === undefined || isNoBetter(issued, leaves.server, now)) return [];
   const isUseless = shown === undefined || shown.endsAt <= now;
@@ -198,7 +202,7 @@ const isKnownToClients = (authorities: string, client: LeafSeen | undefined, now
   blocksIn(authorities).every((block) => client.bundle.includes(block));
 
 /** The CAs beside a certificate, with which others check the members. */
-export function besideLeaf(o: Observed, { side }: WantedLeaf): string {
+export function besideLeaf(o: ObservedCertificates, { side }: WantedLeaf): string {
   const own = o.authorities[side].bundle;
   if (side === 'peer') return own;
   const { server, client } = o.leaves;
@@ -210,10 +214,10 @@ export function besideLeaf(o: Observed, { side }: WantedLeaf): string {
 }
 
 /** No member uses certificates of this side yet. */
-const isNew = ({ published }: Observed, side: Side): boolean => (published?.bundles[side] ?? '') === '';
+const isNew = ({ published }: ObservedCertificates, side: Side): boolean => (published?.bundles[side] ?? '') === '';
 
 /** Otherwise, members would restart, and wait for a certificate that does not exist. */
-const isIncomplete = (o: Observed, side: Side): boolean =>
+const isIncomplete = (o: ObservedCertificates, side: Side): boolean =>
   isNew(o, side) && leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined);
 
 const nothing: Published = {
@@ -224,15 +228,15 @@ const nothing: Published = {
 };
 
 /** Members keep the former certificate of another issuer. Its root CA has another name than the CA that issued it. */
-const isKept = (o: Observed): boolean =>
+const isKept = (o: ObservedCertificates): boolean =>
   isGiven(o, { name: 'server' }) && o.issued?.certificate?.digest !== o.leaves.server?.certificate?.digest;
 
 /** Problems are published also while there is no certificate: often they are the cause. */
-function publish(o: Observed, sides: readonly Side[]): readonly Step[] {
-  return report(o, publishable(o, sides) ?? o.published);
+function publish(o: ObservedCertificates, sides: readonly Side[]): readonly CertificateStep[] {
+  return publishIfChanged(o, publishable(o, sides) ?? o.published);
 }
 
-function report(o: Observed, published = nothing): readonly Step[] {
+function publishIfChanged(o: ObservedCertificates, published = nothing): readonly CertificateStep[] {
   const { published: before = nothing, problems, reported, wasRefused } = o;
   const isTaken = o.taken.includes(`ConfigMap/${tlsNames(o.cluster.metadata?.name ?? '').trust}`);
   const isCurrent = same(published, before) && same(problems, reported) && wasRefused !== true;
@@ -240,7 +244,7 @@ function report(o: Observed, published = nothing): readonly Step[] {
 }
 
 /** Undefined while something is missing. */
-function publishable(o: Observed, sides: readonly Side[]): Published | undefined {
+function publishable(o: ObservedCertificates, sides: readonly Side[]): Published | undefined {
   const bundleOf = (side: Side) =>
     sides.includes(side) && !isIncomplete(o, side) ? (trustOf(o, side) ?? o.published?.bundles[side]) : '';
   const [peer, client] = [bundleOf('peer'), bundleOf('client')];
@@ -251,7 +255,7 @@ function publishable(o: Observed, sides: readonly Side[]): Published | undefined
 }
 
 /** While members have other CAs than they are to trust, the earlier answer stays. */
-function trustingSince(o: Observed, sides: readonly Side[]): string | undefined {
+function trustingSince(o: ObservedCertificates, sides: readonly Side[]): string | undefined {
   const wanted = (side: Side) => certificatesIn(trustOf(o, side) ?? '').map(({ digest }) => digest);
   const isCurrent = sides.every((side) => o.trusted[side].every((digests) => same(digests, wanted(side))));
   if (!isCurrent) return o.published?.trustingSince;
@@ -263,7 +267,7 @@ function trustingSince(o: Observed, sides: readonly Side[]): string | undefined 
 }
 
 /** The next renewal is before that, so only a certificate that cannot be renewed ever gets there. */
-function firstEnd(o: Observed, sides: readonly Side[]): string | undefined {
+function firstEnd(o: ObservedCertificates, sides: readonly Side[]): string | undefined {
   const leaves = leavesInUse(o).flatMap(({ name }) => endOf(o.leaves[name]));
   const authorities = sides.flatMap((side) => o.authorities[side].issuer?.endsAt ?? []);
   const first = Math.min(...leaves, ...authorities);
@@ -276,7 +280,7 @@ const endOf = (leaf: LeafSeen | undefined): readonly number[] =>
 /** After `tls` is removed from the spec, members need certificates until they have restarted. */
 const { duration, renewBefore } = specDefaults.properties.tls.properties;
 
-export const durationOf = ({ cluster: { spec } }: Observed): number =>
+export const durationOf = ({ cluster: { spec } }: ObservedCertificates): number =>
   durationMs(spec.tls?.duration ?? duration.default);
-const renewBeforeMs = ({ cluster: { spec } }: Observed): number =>
+const renewBeforeMs = ({ cluster: { spec } }: ObservedCertificates): number =>
   durationMs(spec.tls?.renewBefore ?? renewBefore.default);

@@ -10,13 +10,13 @@ import type { Name } from '../../kube/kube.ts';
 import { configMaps } from '../../kube/objects.ts';
 import { rfc3339 } from '../../values/time.ts';
 import type { PassPorts } from '../passes.ts';
-import { execute, noteRefusal } from './act.ts';
-import { observe, type Look, type Sources } from './observe.ts';
-import type { Observed } from './observed.ts';
-import { durationOf, plan, readersReadyAt, type Step } from './plan.ts';
+import { executeCertificateStep, noteRefusal } from './act.ts';
+import { observeCertificates, type Look, type CertificateSources } from './observe.ts';
+import type { ObservedCertificates } from './observed.ts';
+import { durationOf, planCertificates, readersReadyAt, type CertificateStep } from './plan.ts';
 import type { Side } from './wanted.ts';
 
-export type Ports = PassPorts<Sources, EtcdCluster>;
+export type CertificatePorts = PassPorts<CertificateSources, EtcdCluster>;
 
 const againMs = 200;
 
@@ -28,14 +28,14 @@ const listMs = 60_000;
 const problemMs = 10_000;
 
 /** `key` is `namespace/name`. A throw makes the queue back off. */
-export async function reconcile(ports: Ports, key: string): Promise<void> {
+export async function reconcileCertificates(ports: CertificatePorts, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
-  const look = await observe(ports.sources, { namespace, name }).catch((error: unknown) =>
+  const look = await observeCertificates(ports.sources, { namespace, name }).catch((error: unknown) =>
     reportRefusal(ports, { namespace, name }, error),
   );
   if (look === undefined) return;
   try {
-    if (await act(ports, look)) return ports.later(key, 0);
+    if (await actOnCertificates(ports, look)) return ports.later(key, 0);
     // The ConfigMap for them belongs to others.
     tellProblems(ports, look.observed);
     ports.later(key, untilNextLook(look.observed));
@@ -46,7 +46,11 @@ export async function reconcile(ports: Ports, key: string): Promise<void> {
 }
 
 /** Without access to Secrets, certificates end one day. So the status says so now: the ConfigMap takes the words there. */
-async function reportRefusal({ sources, kube, onNews }: Ports, at: Required<Name>, error: unknown): Promise<never> {
+async function reportRefusal(
+  { sources, kube, onNews }: CertificatePorts,
+  at: Required<Name>,
+  error: unknown,
+): Promise<never> {
   const cluster = isRefusal(error) ? await orAbsent(sources.kube.get(etcdClusters, at)) : undefined;
   if (cluster !== undefined) {
     const words = String(error).replaceAll('\n', ' ');
@@ -58,20 +62,20 @@ async function reportRefusal({ sources, kube, onNews }: Ports, at: Required<Name
 
 const trustOf = ({ namespace, name }: Required<Name>): Name => ({ namespace, name: tlsNames(name).trust });
 
-function untilNextLook(o: Observed): number {
+function untilNextLook(o: ObservedCertificates): number {
   if (o.problems.length > 0) return problemMs;
   const usualMs = o.cluster.spec.tls?.client.revocationListSecret === undefined ? idleMs : listMs;
   return Math.min(usualMs, (readersReadyAt(o) ?? Infinity) - o.now);
 }
 
 /** Resolves to false if there was nothing to do. */
-async function act(ports: Ports, look: Look): Promise<boolean> {
+async function actOnCertificates(ports: CertificatePorts, look: Look): Promise<boolean> {
   const { kube, mayWrite, onNews } = ports;
   const { cluster } = look.observed;
-  const steps = plan(look.observed);
+  const steps = planCertificates(look.observed);
   for (const step of steps) {
     mayWrite(cluster.metadata?.namespace ?? '');
-    await execute(kube, look, step);
+    await executeCertificateStep(kube, look, step);
     const news = newsOf(look.observed, step);
     const reason = step.kind === 'Delete' ? 'CertificateDeleted' : 'CertificateIssued';
     if (news !== undefined) onNews(cluster, { type: 'Normal', reason, message: news });
@@ -80,13 +84,13 @@ async function act(ports: Ports, look: Look): Promise<boolean> {
   return steps.length > 0;
 }
 
-function tellProblems({ onNews }: Ports, { cluster, problems, reported }: Observed): void {
+function tellProblems({ onNews }: CertificatePorts, { cluster, problems, reported }: ObservedCertificates): void {
   for (const problem of problems) if (!reported.includes(problem)) onNews(cluster, failed(problem));
 }
 
 const failed = (message: string): Told => ({ type: 'Warning', reason: 'CertificatesFailed', message });
 
-function newsOf(o: Observed, step: Step): string | undefined {
+function newsOf(o: ObservedCertificates, step: CertificateStep): string | undefined {
   if (step.kind === 'Issue') {
     const end = rfc3339(o.now + durationOf(o));
     return `The operator issued the certificate in Secret ${step.leaf.secret}: ${whyWords[step.why]}. The certificate ends at ${end}.`;
@@ -102,7 +106,7 @@ function newsOf(o: Observed, step: Step): string | undefined {
   return `${authorityWords[step.step]} (connections ${step.side === 'peer' ? 'between members' : 'with clients'}).`;
 }
 
-function nameOfAuthority({ cluster: { metadata } }: Observed, side: Side): string {
+function nameOfAuthority({ cluster: { metadata } }: ObservedCertificates, side: Side): string {
   const { peerAuthority, clientAuthority } = tlsNames(metadata?.name ?? '');
   return side === 'peer' ? peerAuthority : clientAuthority;
 }

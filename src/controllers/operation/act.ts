@@ -1,13 +1,13 @@
 // The only write besides the status: deletes an operation after its time to live. The controller of clusters does what the operation asks for.
 import { etcdOperations } from '../../crd/kinds.ts';
 import type { Writer } from '../status.ts';
-import type { Observed } from './observed.ts';
-import type { Plan } from './plan.ts';
+import type { ObservedOperation } from './observed.ts';
+import type { OperationPlan } from './plan.ts';
 
 export async function act(
   { kube, mayWrite }: Writer,
-  { operation: { metadata } }: Observed,
-  plan: Plan,
+  { operation: { metadata } }: ObservedOperation,
+  plan: OperationPlan,
 ): Promise<void> {
   if (plan.kind !== 'delete') return;
   const { name = '', namespace = '', uid = '' } = metadata ?? {};

@@ -1,14 +1,14 @@
 // Why a task on running members cannot begin. What cannot begin at the first look ends as refused, for good. Pure.
 import type { EtcdCluster, RecoveryStatus } from '../../crd/etcdcluster.ts';
 import { quorum } from '../../etcd/quorum.ts';
-import type { Observed } from './observed.ts';
-import { refused, type Progress } from './progress.ts';
+import type { ObservedOperation } from './observed.ts';
+import { refused, type OperationProgress } from './progress.ts';
 
 /** Only this look can refuse a task. Afterwards, the controller of clusters works on it. */
-export const isFirstLook = ({ operation }: Observed): boolean => operation.status?.startTime === undefined;
+export const isFirstLook = ({ operation }: ObservedOperation): boolean => operation.status?.startTime === undefined;
 
 /** A task on the data of a cluster names its etcd cluster. */
-export function whyOtherCluster(o: Observed, { status }: EtcdCluster): Progress | undefined {
+export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
   const { clusterID = 'none', recoveries = [] } = status ?? {};
   const { clusterID: wanted = '' } = o.operation.spec;
   if (clusterID === wanted) return undefined;
@@ -24,7 +24,7 @@ export function replacedData(
   { status }: EtcdCluster,
   data: string,
   { newClusterID }: RecoveryStatus,
-): Progress | undefined {
+): OperationProgress | undefined {
   const { clusterID, plan } = status ?? {};
   if (newClusterID === undefined || (clusterID === newClusterID && plan?.kind !== 'Settled')) return undefined;
   const message =
@@ -35,12 +35,12 @@ export function replacedData(
 }
 
 /** For a task that changes members. `spec.member` must be a healthy voter, if it is set. */
-export const refusedAtFirstLook = (o: Observed, cluster: EtcdCluster): Progress | undefined =>
+export const refusedAtFirstLook = (o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
   isFirstLook(o)
     ? (whyPaused(cluster) ?? whyNotNow(cluster) ?? whyNotHealthy(cluster, o.operation.spec.member))
     : undefined;
 
-export function whyNotNow({ metadata, spec, status }: EtcdCluster): Progress | undefined {
+export function whyNotNow({ metadata, spec, status }: EtcdCluster): OperationProgress | undefined {
   const { size = 0, readyMembers = 0 } = status ?? {};
   if (metadata?.deletionTimestamp !== undefined) return refused('ClusterDeleting', 'the cluster is being deleted');
   if (spec.size === 0) return refused('ClusterHibernated', 'the cluster has size 0');
@@ -49,10 +49,10 @@ export function whyNotNow({ metadata, spec, status }: EtcdCluster): Progress | u
   return undefined;
 }
 
-export const whyPaused = ({ status }: EtcdCluster): Progress | undefined =>
+export const whyPaused = ({ status }: EtcdCluster): OperationProgress | undefined =>
   status?.phase === 'Paused' ? refused('ClusterPaused', 'the cluster is paused') : undefined;
 
-function whyNotHealthy({ status }: EtcdCluster, member: string | undefined): Progress | undefined {
+function whyNotHealthy({ status }: EtcdCluster, member: string | undefined): OperationProgress | undefined {
   const isFit = status?.members?.some(({ name, role, healthy }) => name === member && role === 'voter' && healthy);
   return member === undefined || isFit === true
     ? undefined

@@ -7,7 +7,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { condition, configMaps, pods, type Pod } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
-import type { Observed, PodSeen } from './observed.ts';
+import type { ObservedOperation, PodSeen } from './observed.ts';
 
 export interface Sources {
   readonly kube: Kube;
@@ -16,7 +16,10 @@ export interface Sources {
 }
 
 /** Undefined if the operation does not exist. */
-export async function observe({ kube, now }: Sources, at: Required<Name>): Promise<Observed | undefined> {
+export async function observeOperation(
+  { kube, now }: Sources,
+  at: Required<Name>,
+): Promise<ObservedOperation | undefined> {
   const operation = await orAbsent(kube.get(etcdOperations, at));
   if (operation === undefined) return undefined;
   if (isOver(operation)) return { now: now(), operation, pods: {} };
@@ -33,7 +36,7 @@ export async function observe({ kube, now }: Sources, at: Required<Name>): Promi
 async function trustingSince(
   kube: Kube,
   { namespace, name }: Required<Name>,
-): Promise<Pick<Observed, 'trustingSince'>> {
+): Promise<Pick<ObservedOperation, 'trustingSince'>> {
   const found = await orAbsent(kube.get(configMaps, { namespace, name: tlsNames(name).trust }));
   const since = found?.metadata?.annotations?.[annotations.trustingSince];
   return since === undefined ? {} : { trustingSince: milliseconds(since) };

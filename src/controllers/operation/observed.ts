@@ -2,7 +2,7 @@
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/etcdoperation.ts';
 
-export interface Observed {
+export interface ObservedOperation {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
   readonly operation: EtcdOperation;

@@ -3,8 +3,8 @@ import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { OperationType } from '../../crd/etcdoperation.ts';
 import { durationMs } from '../../values/duration.ts';
 import { milliseconds } from '../../values/time.ts';
-import type { Observed } from './observed.ts';
-import type { Progress } from './progress.ts';
+import type { ObservedOperation } from './observed.ts';
+import type { OperationProgress } from './progress.ts';
 import { checkIntegrity } from './types/check-integrity.ts';
 import { defragment } from './types/defragment.ts';
 import { moveLeader } from './types/move-leader.ts';
@@ -14,14 +14,14 @@ import { restart } from './types/restart.ts';
 import { restore } from './types/restore.ts';
 import { rotateCertificates } from './types/rotate-certificates.ts';
 
-export type Plan =
-  | Progress
+export type OperationPlan =
+  | OperationProgress
   /** The operation is complete or is being deleted. `until`: when the operator deletes it. */
   | { readonly kind: 'over'; readonly until?: number }
   | { readonly kind: 'delete' };
 
 /** For an operation whose cluster exists. */
-export type Decide = (o: Observed, cluster: EtcdCluster) => Progress;
+export type Decide = (o: ObservedOperation, cluster: EtcdCluster) => OperationProgress;
 
 /** How each type reports its progress. The work itself is a rule of the cluster: see docs/architecture.md. */
 const types: Readonly<Record<OperationType, Decide>> = {
@@ -36,7 +36,7 @@ const types: Readonly<Record<OperationType, Decide>> = {
 };
 const known: Readonly<Partial<Record<string, Decide>>> = types;
 
-export function plan(o: Observed): Plan {
+export function planOperation(o: ObservedOperation): OperationPlan {
   const { metadata, spec, status } = o.operation;
   if (metadata?.deletionTimestamp !== undefined) return { kind: 'over' };
   if (status?.completionTime !== undefined) return afterwards(o, milliseconds(status.completionTime));
@@ -52,10 +52,10 @@ export function plan(o: Observed): Plan {
 const unknownType = (type: string): string =>
   `This operator is too old for the type ${type}, and does nothing. Upgrade the operator, or delete this operation.`;
 
-function afterwards({ operation: { spec }, now }: Observed, completedAt: number): Plan {
+function afterwards({ operation: { spec }, now }: ObservedOperation, completedAt: number): OperationPlan {
   if (spec.ttlAfterFinished === undefined) return { kind: 'over' };
   const until = completedAt + durationMs(spec.ttlAfterFinished);
   return until <= now ? { kind: 'delete' } : { kind: 'over', until };
 }
 
-const stalled = (reason: string, message: string): Progress => ({ kind: 'stalled', reason, message });
+const stalled = (reason: string, message: string): OperationProgress => ({ kind: 'stalled', reason, message });

@@ -2,14 +2,14 @@
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 
 /** `stalled`: a person must act. The operation then continues by itself. `refused`: the operation ends, and has changed nothing. */
-export interface Progress {
+export interface OperationProgress {
   readonly kind: 'inProgress' | 'stalled' | 'succeeded' | 'refused';
   readonly reason: string;
   readonly message: string;
 }
 
 /** Adds what the cluster does or waits for now. */
-export function withPlan({ status }: EtcdCluster, reason: string, progress: string): Progress {
+export function withPlan({ status }: EtcdCluster, reason: string, progress: string): OperationProgress {
   const plan = status?.plan;
   if (plan === undefined || plan.kind === 'Settled') return inProgress(reason, progress);
   const message = [progress, plan.message, plan.next, plan.action].filter((text) => text !== undefined).join(' ');
@@ -17,10 +17,14 @@ export function withPlan({ status }: EtcdCluster, reason: string, progress: stri
 }
 
 /** For good: otherwise a forgotten operation would act at the next chance, for example in the middle of an outage. */
-export const refused = (reason: string, why: string): Progress => ({
+export const refused = (reason: string, why: string): OperationProgress => ({
   kind: 'refused',
   reason,
   message: `The operator has changed nothing: ${why}.`,
 });
 
-export const inProgress = (reason: string, message: string): Progress => ({ kind: 'inProgress', reason, message });
+export const inProgress = (reason: string, message: string): OperationProgress => ({
+  kind: 'inProgress',
+  reason,
+  message,
+});

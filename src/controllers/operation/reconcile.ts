@@ -8,19 +8,19 @@ import { same } from '../../values/same.ts';
 import type { PassPorts } from '../passes.ts';
 import { writeStatus } from '../status.ts';
 import { act } from './act.ts';
-import { observe, type Sources } from './observe.ts';
-import type { Observed } from './observed.ts';
-import { plan, type Plan } from './plan.ts';
-import { statusOf } from './report.ts';
+import { observeOperation, type Sources } from './observe.ts';
+import type { ObservedOperation } from './observed.ts';
+import { planOperation, type OperationPlan } from './plan.ts';
+import { reportOperation } from './report.ts';
 
 export type Ports = PassPorts<Sources, EtcdOperation>;
 
 /** `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcile(ports: Ports, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
-  const o = await observe(ports.sources, { namespace, name });
+  const o = await observeOperation(ports.sources, { namespace, name });
   if (o === undefined) return;
-  const decided = plan(o);
+  const decided = planOperation(o);
   try {
     await report(ports, o, decided);
     await act(ports, o, decided);
@@ -40,16 +40,16 @@ const idleMs = 5_000;
 const longestMs = 3_600_000;
 
 /** The operation does not watch its cluster, so it looks again by time. Waits for a person or for the spec are checked less often. */
-function nextLook({ now }: Observed, plan: Plan): number | undefined {
+function nextLook({ now }: ObservedOperation, plan: OperationPlan): number | undefined {
   if (plan.kind === 'over') return plan.until === undefined ? undefined : Math.min(plan.until - now, longestMs);
   if (plan.kind === 'succeeded' || plan.kind === 'refused') return 0;
   if (plan.kind === 'delete') return undefined;
   return plan.kind === 'stalled' || natureOf(plan.reason) === 'purpose' ? idleMs : inProgressMs;
 }
 
-async function report(ports: Ports, o: Observed, decided: Plan): Promise<void> {
+async function report(ports: Ports, o: ObservedOperation, decided: OperationPlan): Promise<void> {
   const { operation } = o;
-  const status = statusOf(o, decided);
+  const status = reportOperation(o, decided);
   if (same(status, operation.status)) return;
   await writeStatus(ports, etcdOperations, operation, status);
   if ('reason' in decided && headline(status) !== headline(operation.status)) {

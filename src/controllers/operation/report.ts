@@ -3,14 +3,14 @@ import { dated, type Verdict } from '../../crd/conditions.ts';
 import type { EtcdOperationStatus, OperationResult } from '../../crd/etcdoperation.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { Observed } from './observed.ts';
-import type { Plan } from './plan.ts';
-import type { Progress } from './progress.ts';
+import type { ObservedOperation } from './observed.ts';
+import type { OperationPlan } from './plan.ts';
+import type { OperationProgress } from './progress.ts';
 
-export const statusOf = (o: Observed, plan: Plan): EtcdOperationStatus =>
+export const reportOperation = (o: ObservedOperation, plan: OperationPlan): EtcdOperationStatus =>
   plan.kind === 'over' || plan.kind === 'delete' ? unchanged(o) : progressStatus(o, plan);
 
-function progressStatus({ operation, cluster, now }: Observed, plan: Progress): EtcdOperationStatus {
+function progressStatus({ operation, cluster, now }: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
   const result = results[plan.kind];
   const isOver = result !== undefined;
   const { reason } = plan;
@@ -37,13 +37,13 @@ function progressStatus({ operation, cluster, now }: Observed, plan: Progress): 
 }
 
 /** Of an operation that is over. */
-const results: Readonly<Partial<Record<Progress['kind'], OperationResult>>> = {
+const results: Readonly<Partial<Record<OperationProgress['kind'], OperationResult>>> = {
   succeeded: 'Succeeded',
   refused: 'Refused',
 };
 
 /** A new `ttlAfterFinished` makes a new generation, and changes nothing else. */
-function unchanged({ operation: { metadata, status } }: Observed): EtcdOperationStatus {
+function unchanged({ operation: { metadata, status } }: ObservedOperation): EtcdOperationStatus {
   const observedGeneration = metadata?.generation ?? 0;
   const conditions = status?.conditions?.map((condition) => ({ ...condition, observedGeneration }));
   return withoutUndefined<EtcdOperationStatus>({ ...status, observedGeneration, conditions });

@@ -5,10 +5,14 @@ import { etcdSnapshots } from '../../crd/kinds.ts';
 import { KubeError } from '../../errors.ts';
 import { mergePatch } from '../../values/merge-patch.ts';
 import type { Writer } from '../status.ts';
-import type { Step } from './plan.ts';
+import type { ScheduleStep } from './plan.ts';
 import { snapshotOf } from './snapshot-of.ts';
 
-export async function act({ kube, mayWrite }: Writer, schedule: EtcdSnapshotSchedule, step: Step): Promise<void> {
+export async function act(
+  { kube, mayWrite }: Writer,
+  schedule: EtcdSnapshotSchedule,
+  step: ScheduleStep,
+): Promise<void> {
   mayWrite(schedule.metadata?.namespace ?? '');
   if (step.kind === 'create') return createOnce(kube, snapshotOf(schedule, step.due));
   const { namespace = '', name = '', uid = '', resourceVersion = '' } = step.snapshot.metadata ?? {};

@@ -6,7 +6,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
-import type { Observed } from './observed.ts';
+import type { ObservedSchedule } from './observed.ts';
 import { toDelete } from './snapshots.ts';
 
 export interface Sources {
@@ -16,7 +16,10 @@ export interface Sources {
 }
 
 /** Undefined if the schedule does not exist, or is being deleted. Its snapshots stay. */
-export async function observe({ kube, now }: Sources, at: Required<Name>): Promise<Observed | undefined> {
+export async function observeSchedule(
+  { kube, now }: Sources,
+  at: Required<Name>,
+): Promise<ObservedSchedule | undefined> {
   const { namespace, name } = at;
   const [schedule, { items }] = await Promise.all([
     orAbsent(kube.get(etcdSnapshotSchedules, at)),
@@ -27,7 +30,7 @@ export async function observe({ kube, now }: Sources, at: Required<Name>): Promi
   const isOwn = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.schedule] === name;
   const own = items.filter(isOwn);
   const others = items.filter((each) => !isOwn(each) && each.spec.clusterName === schedule.spec.clusterName);
-  const observed: Observed = {
+  const observed: ObservedSchedule = {
     now: now(),
     schedule,
     snapshots: own.filter(exists),
@@ -55,7 +58,7 @@ async function restoredNow(kube: Kube, namespace: string): Promise<readonly stri
   return restores.flatMap((restore) => restore?.snapshotName ?? []);
 }
 
-function lastDeletion(items: readonly KubeObject[]): Pick<Observed, 'deletingSince'> {
+function lastDeletion(items: readonly KubeObject[]): Pick<ObservedSchedule, 'deletingSince'> {
   const times = items.flatMap(({ metadata }) => metadata?.deletionTimestamp ?? []);
   return times.length === 0 ? {} : { deletingSince: Math.max(...times.map(milliseconds)) };
 }

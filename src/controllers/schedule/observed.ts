@@ -3,7 +3,7 @@ import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
 
-export interface Observed {
+export interface ObservedSchedule {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
   readonly schedule: EtcdSnapshotSchedule;

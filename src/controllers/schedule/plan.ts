@@ -6,26 +6,26 @@ import { isSchedule, isTimeZone } from '../../crd/windows.ts';
 import { lastUntil, nextAfter } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
 import { milliseconds } from '../../values/time.ts';
-import type { Observed } from './observed.ts';
+import type { ObservedSchedule } from './observed.ts';
 import { snapshotName } from './snapshot-of.ts';
 import { active, isRejected, lastEnded, newestGood, toCorrect, toDelete, troubleOf } from './snapshots.ts';
 
 /** `due`: milliseconds since the epoch. */
-export type Step =
+export type ScheduleStep =
   | { readonly kind: 'create'; readonly due: number }
   | { readonly kind: 'correct' | 'delete'; readonly snapshot: EtcdSnapshot };
 
-export interface Plan {
+export interface SchedulePlan {
   /** `failing`: the operator tries again by itself. `stalled`: a person must act. */
   readonly state: 'ready' | 'failing' | 'stalled';
   readonly reason: Reason;
   readonly message: string;
   /** When the next snapshot is due, in milliseconds since the epoch. */
   readonly next?: number;
-  readonly step?: Step;
+  readonly step?: ScheduleStep;
 }
 
-export function plan(o: Observed): Plan {
+export function planSchedule(o: ObservedSchedule): SchedulePlan {
   const { spec } = o.schedule;
   const problem = problemOf(o);
   if (problem !== undefined) return { state: 'stalled', reason: 'InvalidSchedule', message: problem };
@@ -40,12 +40,12 @@ export function plan(o: Observed): Plan {
 }
 
 /** For what admission cannot check: a day that never comes, and time zones that this operator does not know. */
-function problemOf({ schedule: { spec } }: Observed): string | undefined {
+function problemOf({ schedule: { spec } }: ObservedSchedule): string | undefined {
   if (!isSchedule(spec.schedule)) return messages.scheduleForm;
   return isTimeZone(spec.timeZone) ? undefined : messages.scheduleTimeZone;
 }
 
-function planToWork(o: Observed): Plan {
+function planToWork(o: ObservedSchedule): SchedulePlan {
   const { schedule, timeZone = 'UTC' } = o.schedule.spec;
   const next = nextAfter(schedule, timeZone, o.now);
   const health = { ...healthOf(o), ...(next === undefined ? {} : { next }) };
@@ -56,7 +56,7 @@ function planToWork(o: Observed): Plan {
   return { state: 'ready', ...said('WaitingForSnapshot'), next: due };
 }
 
-function nextStep(o: Observed, due: number | undefined): Step | undefined {
+function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | undefined {
   const outdated = toCorrect(o);
   if (outdated !== undefined) return { kind: 'correct', snapshot: outdated };
   const [running] = active(o);
@@ -66,17 +66,17 @@ function nextStep(o: Observed, due: number | undefined): Step | undefined {
 }
 
 /** A Pod deletes the data of each snapshot, so there is one at a time. If a store refuses that, the others do not wait for long. */
-const isDeleting = ({ now, deletingSince }: Observed): boolean =>
+const isDeleting = ({ now, deletingSince }: ObservedSchedule): boolean =>
   deletingSince !== undefined && now - deletingSince < deletionMs;
 
 const deletionMs = 30_000;
 
 /** An operator created the snapshot, and stopped before it wrote the status. The next attempt to create it ends this run. */
-const isOfRun = ({ schedule }: Observed, { metadata }: EtcdSnapshot, due: number): boolean =>
+const isOfRun = ({ schedule }: ObservedSchedule, { metadata }: EtcdSnapshot, due: number): boolean =>
   metadata?.name === snapshotName(schedule.metadata?.name ?? '', due);
 
 /** The newest run that has no snapshot yet. Earlier ones are left out, and so is one that would start too late. */
-function dueRun(o: Observed): number | undefined {
+function dueRun(o: ObservedSchedule): number | undefined {
   const { spec } = o.schedule;
   const [newest = 0] = lastUntil(spec.schedule, spec.timeZone ?? 'UTC', o.now, 1);
   const beginning = firstRun(o);
@@ -86,7 +86,7 @@ function dueRun(o: Observed): number | undefined {
 }
 
 /** After a restore, the data is that of a new etcd cluster, which has no snapshot yet. */
-function firstRun(o: Observed): number | undefined {
+function firstRun(o: ObservedSchedule): number | undefined {
   const { spec, status } = o.schedule;
   if (!spec.immediate) return undefined;
   if (status?.lastScheduleTime === undefined) return createdAt(o);
@@ -95,15 +95,16 @@ function firstRun(o: Observed): number | undefined {
   return isNew ? restoredAt : undefined;
 }
 
-const createdAt = ({ schedule: { metadata } }: Observed): number => milliseconds(metadata?.creationTimestamp ?? '');
+const createdAt = ({ schedule: { metadata } }: ObservedSchedule): number =>
+  milliseconds(metadata?.creationTimestamp ?? '');
 
 /** A clock that was wrong for a while must not stop the schedule until that time comes. */
-function lastRun({ now, schedule: { status } }: Observed): number | undefined {
+function lastRun({ now, schedule: { status } }: ObservedSchedule): number | undefined {
   const last = milliseconds(status?.lastScheduleTime ?? '');
   return last <= now ? last : undefined;
 }
 
-function healthOf(o: Observed): Plan {
+function healthOf(o: ObservedSchedule): SchedulePlan {
   const trouble = troubleOf(o);
   if (trouble !== undefined) {
     // The operator still tries, so its next attempt follows a correction.
@@ -118,7 +119,7 @@ function healthOf(o: Observed): Plan {
 }
 
 /** Its earlier snapshots are possibly those of another cluster. The condition BackedUp of the cluster sends people here. */
-const withoutSnapshot = (o: Observed): Partial<Plan> =>
+const withoutSnapshot = (o: ObservedSchedule): Partial<SchedulePlan> =>
   newestGood(o).good === undefined
     ? { message: 'This cluster has no good snapshot yet. The operator takes the next one on schedule.' }
     : {};

@@ -7,19 +7,19 @@ import { same } from '../../values/same.ts';
 import type { PassPorts } from '../passes.ts';
 import { writeStatus } from '../status.ts';
 import { act } from './act.ts';
-import { observe, type Sources } from './observe.ts';
-import type { Observed } from './observed.ts';
-import { plan, type Plan } from './plan.ts';
-import { statusOf } from './report.ts';
+import { observeSchedule, type Sources } from './observe.ts';
+import type { ObservedSchedule } from './observed.ts';
+import { planSchedule, type SchedulePlan } from './plan.ts';
+import { reportSchedule } from './report.ts';
 
 export type Ports = PassPorts<Sources, EtcdSnapshotSchedule>;
 
 /** `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcile(ports: Ports, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
-  const o = await observe(ports.sources, { namespace, name });
+  const o = await observeSchedule(ports.sources, { namespace, name });
   if (o === undefined) return;
-  const decided = plan(o);
+  const decided = planSchedule(o);
   try {
     const refusal = await tryToAct(ports, o, decided);
     await report(ports, o, decided, refusal);
@@ -32,7 +32,11 @@ export async function reconcile(ports: Ports, key: string): Promise<void> {
 }
 
 /** Returns a refusal that does not end by itself: the status shows it. */
-async function tryToAct(ports: Ports, { schedule }: Observed, { step }: Plan): Promise<KubeError | undefined> {
+async function tryToAct(
+  ports: Ports,
+  { schedule }: ObservedSchedule,
+  { step }: SchedulePlan,
+): Promise<KubeError | undefined> {
   if (step === undefined) return undefined;
   try {
     await act(ports, schedule, step);
@@ -43,9 +47,14 @@ async function tryToAct(ports: Ports, { schedule }: Observed, { step }: Plan): P
   }
 }
 
-async function report(ports: Ports, o: Observed, decided: Plan, refusal: KubeError | undefined): Promise<void> {
+async function report(
+  ports: Ports,
+  o: ObservedSchedule,
+  decided: SchedulePlan,
+  refusal: KubeError | undefined,
+): Promise<void> {
   const { schedule } = o;
-  const status = statusOf(o, decided, refusal);
+  const status = reportSchedule(o, decided, refusal);
   if (same(status, schedule.status)) return;
   await writeStatus(ports, etcdSnapshotSchedules, schedule, status);
   const ready = status.conditions?.find(({ type }) => type === 'Ready');
@@ -63,7 +72,7 @@ const againMs = 200;
 const idleMs = 30_000;
 
 /** After a step, the operator looks at once for the next one. */
-function nextLook({ now }: Observed, { next, step }: Plan): number {
+function nextLook({ now }: ObservedSchedule, { next, step }: SchedulePlan): number {
   if (step !== undefined) return 0;
   return next === undefined || next <= now ? idleMs : Math.min(idleMs, next - now);
 }

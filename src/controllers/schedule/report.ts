@@ -5,12 +5,16 @@ import type { KubeError } from '../../errors.ts';
 import { retrying } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { Observed } from './observed.ts';
-import type { Plan } from './plan.ts';
+import type { ObservedSchedule } from './observed.ts';
+import type { SchedulePlan } from './plan.ts';
 import { active, newestGood, takenAt } from './snapshots.ts';
 
 /** `refusal`: why Kubernetes refused the step. */
-export function statusOf(o: Observed, plan: Plan, refusal?: KubeError): EtcdSnapshotScheduleStatus {
+export function reportSchedule(
+  o: ObservedSchedule,
+  plan: SchedulePlan,
+  refusal?: KubeError,
+): EtcdSnapshotScheduleStatus {
   const { schedule, now } = o;
   return withoutUndefined<EtcdSnapshotScheduleStatus>({
     observedGeneration: schedule.metadata?.generation ?? 0,
@@ -23,10 +27,10 @@ export function statusOf(o: Observed, plan: Plan, refusal?: KubeError): EtcdSnap
 }
 
 /** `done`: the plan, if its step succeeded. */
-const lastScheduleTime = ({ schedule }: Observed, done: Plan | undefined): string | undefined =>
+const lastScheduleTime = ({ schedule }: ObservedSchedule, done: SchedulePlan | undefined): string | undefined =>
   done?.step?.kind === 'create' ? rfc3339(done.step.due) : schedule.status?.lastScheduleTime;
 
-function newest(o: Observed) {
+function newest(o: ObservedSchedule) {
   const { good, verified } = newestGood(o);
   return {
     lastSuccessfulTime: good && rfc3339(takenAt(good)),
@@ -38,12 +42,12 @@ function newest(o: Observed) {
 const mostActive = 32;
 
 /** Undefined, not empty: `kubectl describe` then leaves the field out. */
-function namesOfActive(o: Observed): string[] | undefined {
+function namesOfActive(o: ObservedSchedule): string[] | undefined {
   const names = active(o).map(({ metadata }) => metadata?.name ?? '');
   return names.length === 0 ? undefined : names.slice(0, mostActive);
 }
 
-function verdicts({ state, reason, message }: Plan, refusal: KubeError | undefined): Record<string, Verdict> {
+function verdicts({ state, reason, message }: SchedulePlan, refusal: KubeError | undefined): Record<string, Verdict> {
   const refused = refusal && { reason: refusal.code, message: retrying(refusal.message) };
   const is = (isSo: boolean): Verdict => ({ status: isSo ? 'True' : 'False', reason, message, ...refused });
   const isStalled = state === 'stalled';

@@ -5,7 +5,7 @@ import { labels } from '../../crd/labels.ts';
 import { expired, type Taken } from '../../values/retention.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds } from '../../values/time.ts';
-import type { Observed } from './observed.ts';
+import type { ObservedSchedule } from './observed.ts';
 import { snapshotOf } from './snapshot-of.ts';
 
 const isComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Succeeded';
@@ -24,7 +24,7 @@ const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[
   snapshots.toSorted((a, b) => takenAt(b) - takenAt(a));
 
 /** Snapshots that are not over, the newest first. */
-export const active = ({ snapshots }: Observed): readonly EtcdSnapshot[] =>
+export const active = ({ snapshots }: ObservedSchedule): readonly EtcdSnapshot[] =>
   newestFirst(snapshots.filter((snapshot) => !isComplete(snapshot) && !isFailed(snapshot)));
 
 const conditionOf = ({ status }: EtcdSnapshot, wanted: string) =>
@@ -35,7 +35,7 @@ const isFailing = (snapshot: EtcdSnapshot): boolean =>
   snapshot.status?.lastFailure !== undefined || conditionOf(snapshot, 'Stalled')?.status === 'True';
 
 /** Why a snapshot is not complete. Undefined: nothing is wrong. */
-export function troubleOf(o: Observed): { readonly reason: string; readonly message: string } | undefined {
+export function troubleOf(o: ObservedSchedule): { readonly reason: string; readonly message: string } | undefined {
   const failing = active(o).find(isFailing);
   if (failing === undefined) return undefined;
   const { metadata, status } = failing;
@@ -44,7 +44,7 @@ export function troubleOf(o: Observed): { readonly reason: string; readonly mess
 }
 
 /** After an edit of the schedule, a snapshot that is not over follows its template. Later, a person can change the snapshot alone. */
-export function toCorrect(o: Observed): EtcdSnapshot | undefined {
+export function toCorrect(o: ObservedSchedule): EtcdSnapshot | undefined {
   const { metadata, status } = o.schedule;
   if (status === undefined || status.observedGeneration === metadata?.generation) return undefined;
   const { spec } = snapshotOf(o.schedule, o.now);
@@ -52,11 +52,11 @@ export function toCorrect(o: Observed): EtcdSnapshot | undefined {
 }
 
 /** The newest snapshot that is over. */
-export const lastEnded = ({ snapshots }: Observed): EtcdSnapshot | undefined =>
+export const lastEnded = ({ snapshots }: ObservedSchedule): EtcdSnapshot | undefined =>
   newestFirst(snapshots.filter((snapshot) => isComplete(snapshot) || isFailed(snapshot)))[0];
 
 /** The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had other data. */
-export function newestGood({ cluster, schedule, snapshots, others }: Observed) {
+export function newestGood({ cluster, schedule, snapshots, others }: ObservedSchedule) {
   const good = newestFirst([...snapshots, ...others]).filter(
     (snapshot) =>
       isComplete(snapshot) &&
@@ -68,7 +68,7 @@ export function newestGood({ cluster, schedule, snapshots, others }: Observed) {
 }
 
 /** The snapshots to delete, the oldest first: those that the retention does not keep, and old failures. */
-export function toDelete({ schedule: { spec }, snapshots, restoring = [] }: Observed): readonly EtcdSnapshot[] {
+export function toDelete({ schedule: { spec }, snapshots, restoring = [] }: ObservedSchedule): readonly EtcdSnapshot[] {
   const names = expired(snapshots.filter(isComplete).map(taken), spec.retention ?? {}, spec.timeZone ?? 'UTC');
   const failures = newestFirst(snapshots.filter((snapshot) => isFailed(snapshot) && !isKept(snapshot)));
   return [

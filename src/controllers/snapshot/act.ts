@@ -7,17 +7,21 @@ import type { Kube } from '../../kube/kube.ts';
 import { pods } from '../../kube/objects.ts';
 import type { Writer } from '../status.ts';
 import { createIdentity, issueIdentity } from './identity.ts';
-import type { Step } from './progress.ts';
+import type { SnapshotStep } from './progress.ts';
 
 /** `snapshot` has the resourceVersion of the last write. */
-export async function act({ kube, mayWrite }: Writer, snapshot: EtcdSnapshot, steps: readonly Step[]): Promise<void> {
+export async function actOnSnapshot(
+  { kube, mayWrite }: Writer,
+  snapshot: EtcdSnapshot,
+  steps: readonly SnapshotStep[],
+): Promise<void> {
   for (const step of steps) {
     mayWrite(snapshot.metadata?.namespace ?? '');
-    await execute(kube, snapshot, step);
+    await executeSnapshotStep(kube, snapshot, step);
   }
 }
 
-const execute = (kube: Kube, snapshot: EtcdSnapshot, step: Step): Promise<unknown> => {
+const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotStep): Promise<unknown> => {
   if (step.kind === 'CreateAgent') return createAgent(kube, step);
   if (step.kind === 'SetFinalizer') return setFinalizer(kube, snapshot, step.present);
   const namespace = snapshot.metadata?.namespace ?? '';
@@ -27,7 +31,10 @@ const execute = (kube: Kube, snapshot: EtcdSnapshot, step: Step): Promise<unknow
 /**
  * The Secret follows the Pod at once, before the kubelet looks for it. If the operator stops in between, the Pod waits, and the next attempt has both.
  */
-async function createAgent(kube: Kube, { pod, certificate }: Extract<Step, { kind: 'CreateAgent' }>): Promise<void> {
+async function createAgent(
+  kube: Kube,
+  { pod, certificate }: Extract<SnapshotStep, { kind: 'CreateAgent' }>,
+): Promise<void> {
   const namespace = pod.metadata?.namespace ?? '';
   const identity = certificate === undefined ? undefined : await issueIdentity(kube, namespace, certificate);
   const created = await kube.create(pods, pod);

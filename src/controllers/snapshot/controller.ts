@@ -5,10 +5,10 @@ import { pods, type KubeObject } from '../../kube/objects.ts';
 import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
 import { portsOf } from '../passes.ts';
 import { agentAppName } from './desired/agent-pod.ts';
-import type { Sources } from './observe.ts';
+import type { SnapshotSources } from './observe.ts';
 import { reconcile, type Ports } from './reconcile.ts';
 
-export type SnapshotOptions = ControllerOptions & Pick<Sources, 'agents'>;
+export type SnapshotOptions = ControllerOptions & Pick<SnapshotSources, 'agents'>;
 
 export function startSnapshots(options: SnapshotOptions): Controller {
   const loop: Loop = startLoop(options, {

@@ -11,11 +11,11 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { agentContainer } from '../../agent/task.ts';
 import { agentSeen } from './assess/agent-seen.ts';
 import { programOf, type AgentSource } from '../agent-program.ts';
-import type { AgentSeen, Keeps, MemberSeen, Observed } from './observed.ts';
+import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
 import { isNewest } from './assess/newest.ts';
 import { deletesData, isOver } from './assess/state.ts';
 
-export interface Sources {
+export interface SnapshotSources {
   readonly kube: Kube;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
@@ -23,7 +23,10 @@ export interface Sources {
 }
 
 /** Undefined if the snapshot does not exist. */
-export async function observe(sources: Sources, at: Required<Name>): Promise<Observed | undefined> {
+export async function observeSnapshot(
+  sources: SnapshotSources,
+  at: Required<Name>,
+): Promise<ObservedSnapshot | undefined> {
   const { kube, now } = sources;
   const snapshot = await orAbsent(kube.get(etcdSnapshots, at));
   if (snapshot === undefined) return undefined;
@@ -33,7 +36,7 @@ export async function observe(sources: Sources, at: Required<Name>): Promise<Obs
   const members = cluster === undefined ? [] : await membersOf(kube, cluster);
   const program = await programOf(kube, sources.agents);
   const keeps = deletesData(snapshot) ? await keepsOf(kube, snapshot) : undefined;
-  return withoutUndefined<Observed>({ now: now(), snapshot, agents, cluster, members, program, keeps });
+  return withoutUndefined<ObservedSnapshot>({ now: now(), snapshot, agents, cluster, members, program, keeps });
 }
 
 async function agentsOf(kube: Kube, { metadata }: EtcdSnapshot): Promise<readonly AgentSeen[]> {

@@ -4,7 +4,7 @@ import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import type { Program } from '../agent-container.ts';
 
-export interface Observed {
+export interface ObservedSnapshot {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
   readonly snapshot: EtcdSnapshot;

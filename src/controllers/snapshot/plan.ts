@@ -1,12 +1,12 @@
 // The plan for a snapshot: taking it, deleting its data, or clearing up. Pure.
 import { remove } from './rules/attempt.ts';
 import { deletion } from './rules/deletion.ts';
-import type { Observed } from './observed.ts';
-import type { Plan } from './progress.ts';
+import type { ObservedSnapshot } from './observed.ts';
+import type { SnapshotPlan } from './progress.ts';
 import { hasFinalizer, isBeingDeleted, isOver } from './assess/state.ts';
 import { taking } from './rules/taking.ts';
 
-export function plan(o: Observed): Plan {
+export function planSnapshot(o: ObservedSnapshot): SnapshotPlan {
   if (!isOver(o.snapshot)) return isBeingDeleted(o.snapshot) ? deletion(o) : taking(o);
   const present = o.snapshot.spec.deletionPolicy === 'Delete';
   const needsFinalizer = !isBeingDeleted(o.snapshot) && present !== hasFinalizer(o.snapshot);

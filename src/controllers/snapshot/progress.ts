@@ -8,7 +8,7 @@ import type { Certificate } from './identity.ts';
 export type Failure = NonNullable<EtcdSnapshotStatus['lastFailure']>;
 
 /** `stalled`: a person must act. The operator then continues by itself. */
-export interface Progress {
+export interface SnapshotProgress {
   readonly kind: 'inProgress' | 'stalled' | 'succeeded' | 'failed';
   readonly reason: Reason;
   readonly message: string;
@@ -27,15 +27,15 @@ export interface Stored {
   readonly location: NonNullable<EtcdSnapshotStatus['location']>;
 }
 
-export type Step =
+export type SnapshotStep =
   | { readonly kind: 'SetFinalizer'; readonly present: boolean }
   | { readonly kind: 'CreateAgent'; readonly pod: Pod; readonly certificate?: Certificate }
   | { readonly kind: 'DeleteAgent'; readonly name: string; readonly uid: string };
 
-export interface Plan {
+export interface SnapshotPlan {
   /** Absent: the snapshot is over, and its status stays. */
-  readonly progress?: Progress;
-  readonly steps: readonly Step[];
+  readonly progress?: SnapshotProgress;
+  readonly steps: readonly SnapshotStep[];
   /** When to look again, in milliseconds. Absent: after the next change. */
   readonly againMs?: number;
 }

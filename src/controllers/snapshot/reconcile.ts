@@ -6,25 +6,25 @@ import { disposition, KubeError } from '../../errors.ts';
 import { same } from '../../values/same.ts';
 import type { PassPorts } from '../passes.ts';
 import { writeStatus } from '../status.ts';
-import { act } from './act.ts';
-import { observe, type Sources } from './observe.ts';
-import type { Observed } from './observed.ts';
-import { plan } from './plan.ts';
-import type { Plan } from './progress.ts';
-import { statusOf } from './report.ts';
+import { actOnSnapshot } from './act.ts';
+import { observeSnapshot, type SnapshotSources } from './observe.ts';
+import type { ObservedSnapshot } from './observed.ts';
+import { planSnapshot } from './plan.ts';
+import type { SnapshotPlan } from './progress.ts';
+import { reportSnapshot } from './report.ts';
 import { notCreated } from './rules/attempt.ts';
 
-export type Ports = PassPorts<Sources, EtcdSnapshot>;
+export type Ports = PassPorts<SnapshotSources, EtcdSnapshot>;
 
 const againMs = 200;
 
 /** `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcile(ports: Ports, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
-  const o = await observe(ports.sources, { namespace, name });
+  const o = await observeSnapshot(ports.sources, { namespace, name });
   if (o === undefined) return;
   try {
-    const { againMs: ms } = await carryOut(ports, o, plan(o));
+    const { againMs: ms } = await carryOut(ports, o, planSnapshot(o));
     if (ms !== undefined) ports.later(key, ms);
   } catch (error) {
     if (disposition(error) !== 'observeAgain') throw error;
@@ -33,10 +33,10 @@ export async function reconcile(ports: Ports, key: string): Promise<void> {
 }
 
 /** Resolves to the plan that holds now: Kubernetes refuses a Pod for a quota or a policy, for example. Then this attempt has failed. */
-async function carryOut(ports: Ports, o: Observed, decided: Plan): Promise<Plan> {
+async function carryOut(ports: Ports, o: ObservedSnapshot, decided: SnapshotPlan): Promise<SnapshotPlan> {
   const snapshot = await report(ports, o, decided);
   try {
-    await act(ports, snapshot, decided.steps);
+    await actOnSnapshot(ports, snapshot, decided.steps);
     return decided;
   } catch (error) {
     const isStart = decided.steps.some(({ kind }) => kind === 'CreateAgent');
@@ -48,9 +48,9 @@ async function carryOut(ports: Ports, o: Observed, decided: Plan): Promise<Plan>
   }
 }
 
-async function report(ports: Ports, o: Observed, decided: Plan): Promise<EtcdSnapshot> {
+async function report(ports: Ports, o: ObservedSnapshot, decided: SnapshotPlan): Promise<EtcdSnapshot> {
   const { snapshot } = o;
-  const status = statusOf(o, decided);
+  const status = reportSnapshot(o, decided);
   if (same(status, snapshot.status)) return snapshot;
   const written = await writeStatus(ports, etcdSnapshots, snapshot, status);
   if (decided.progress !== undefined && headline(status) !== headline(snapshot.status)) {

@@ -4,15 +4,15 @@ import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/etcdsnapshot.ts
 import { bytes } from '../../values/quantity.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { Observed } from './observed.ts';
-import type { Plan, Progress, Stored } from './progress.ts';
+import type { ObservedSnapshot } from './observed.ts';
+import type { SnapshotPlan, SnapshotProgress, Stored } from './progress.ts';
 import { isComplete, startedAt, storedAt } from './assess/state.ts';
 import { uriOf } from './assess/uri.ts';
 
-export const statusOf = (o: Observed, { progress }: Plan): EtcdSnapshotStatus =>
+export const reportSnapshot = (o: ObservedSnapshot, { progress }: SnapshotPlan): EtcdSnapshotStatus =>
   progress === undefined ? unchanged(o) : progressStatus(o, progress);
 
-function progressStatus({ snapshot, now }: Observed, progress: Progress): EtcdSnapshotStatus {
+function progressStatus({ snapshot, now }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
   const message = progress.message.slice(0, 4096);
   const content = contentAfter(snapshot, progress);
   const isDone = progress.kind === 'succeeded' || isComplete(snapshot);
@@ -29,7 +29,7 @@ function progressStatus({ snapshot, now }: Observed, progress: Progress): EtcdSn
   });
 }
 
-function endOf({ kind, stored, verified }: Progress, now: number): Partial<EtcdSnapshotStatus> {
+function endOf({ kind, stored, verified }: SnapshotProgress, now: number): Partial<EtcdSnapshotStatus> {
   if (kind === 'failed') return { result: 'Failed', completionTime: rfc3339(now) };
   if (kind !== 'succeeded') return {};
   const completionTime = stored?.manifest.completionTime ?? rfc3339(now);
@@ -37,7 +37,7 @@ function endOf({ kind, stored, verified }: Progress, now: number): Partial<EtcdS
 }
 
 /** What is stored. It stays in the status while the snapshot is verified, and while it is being deleted. */
-function contentAfter(snapshot: EtcdSnapshot, { stored, incomplete }: Progress): Content | undefined {
+function contentAfter(snapshot: EtcdSnapshot, { stored, incomplete }: SnapshotProgress): Content | undefined {
   if (stored !== undefined) return contentOf(stored);
   if (incomplete !== undefined) return { incompleteLocation: incomplete };
   if (storedAt(snapshot) !== undefined) return snapshot.status;
@@ -46,11 +46,13 @@ function contentAfter(snapshot: EtcdSnapshot, { stored, incomplete }: Progress):
 
 type Content = { readonly [K in keyof EtcdSnapshotStatus]?: EtcdSnapshotStatus[K] | undefined };
 
-const lastFailure = ({ status }: EtcdSnapshot, { kind, failure }: Progress): EtcdSnapshotStatus['lastFailure'] =>
-  kind === 'succeeded' ? undefined : (failure ?? status?.lastFailure);
+const lastFailure = (
+  { status }: EtcdSnapshot,
+  { kind, failure }: SnapshotProgress,
+): EtcdSnapshotStatus['lastFailure'] => (kind === 'succeeded' ? undefined : (failure ?? status?.lastFailure));
 
 /** By kstatus, a snapshot is Ready when it is complete. */
-function verdictsOf({ kind, reason }: Progress, message: string, hasData: boolean): Record<string, Verdict> {
+function verdictsOf({ kind, reason }: SnapshotProgress, message: string, hasData: boolean): Record<string, Verdict> {
   const is = (isSo: boolean, no: string = reason): Verdict => ({
     status: isSo ? 'True' : 'False',
     reason: isSo ? reason : no,
@@ -82,7 +84,7 @@ const contentOf = ({ manifest, location }: Stored): Partial<EtcdSnapshotStatus> 
 });
 
 /** An edit makes a new generation, and changes nothing of a snapshot that is over. */
-function unchanged({ snapshot: { metadata, status } }: Observed): EtcdSnapshotStatus {
+function unchanged({ snapshot: { metadata, status } }: ObservedSnapshot): EtcdSnapshotStatus {
   const observedGeneration = metadata?.generation ?? 0;
   const conditions = status?.conditions?.map((condition) => ({ ...condition, observedGeneration }));
   return withoutUndefined<EtcdSnapshotStatus>({ ...status, observedGeneration, conditions });

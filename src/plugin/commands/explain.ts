@@ -2,7 +2,7 @@
 import { clusterOf, keyOf, type Command } from '../command.ts';
 import { askOperator } from '../operator.ts';
 
-export const explain: Command = {
+export const explainCommand: Command = {
   usage: 'NAME',
   does: 'Shows what the operator sees, and what each rule says about that',
   words: [1, 1],

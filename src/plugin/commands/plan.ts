@@ -9,7 +9,7 @@ import { keyOf, type Command } from '../command.ts';
 import { Complaint, type Kubectl } from '../kubectl.ts';
 import { askOperator } from '../operator.ts';
 
-export const plan: Command = {
+export const planCommand: Command = {
   usage: 'FILE',
   does: 'Shows what a changed EtcdCluster would do. Applies nothing',
   words: [1, 1],

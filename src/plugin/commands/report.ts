@@ -15,7 +15,7 @@ import { redacted } from '../redact.ts';
 import { screen } from '../screen.ts';
 import { logsOf } from './logs.ts';
 
-export const report: Command = {
+export const reportCommand: Command = {
   usage: 'NAME',
   does: 'Writes a file for a bug report, without secrets',
   words: [1, 1],

@@ -1,6 +1,6 @@
 // The controller of certificates by itself: what it writes, what it says, and what it leaves alone.
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { observe } from '../../../src/controllers/certificates/observe.ts';
+import { observeCertificates } from '../../../src/controllers/certificates/observe.ts';
 import { certificatesIn as certificatesInCluster } from '../../../src/controllers/cluster/observed/certificates.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { annotations, labels } from '../../../src/crd/labels.ts';
@@ -308,7 +308,7 @@ test('a missing permission is an Event', async () => {
 test('what a decision can use has no key', async () => {
   await untilIdle();
   const issuerAt = () => Promise.resolve(undefined);
-  const look = await observe(
+  const look = await observeCertificates(
     { kube: ground.kube, domain: 'cluster.local', now: () => ground.now, issuerAt, last: new Map() },
     at,
   );

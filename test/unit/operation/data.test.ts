@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdClusterStatus, MemberStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../src/crd/etcdoperation.ts';
-import { plan } from '../../../src/controllers/operation/plan.ts';
+import { planOperation } from '../../../src/controllers/operation/plan.ts';
 import { restartSpec } from '../../support/operations.ts';
 import { exampleSpec } from '../desired/example.ts';
 
@@ -27,7 +27,7 @@ function progress(
   { isBegun = false, wants = 3, isDeleted = false, ...status }: Given,
 ): string {
   const begun = { observedGeneration: 1, startTime: '2026-01-01T00:00:00Z' };
-  const found = plan({
+  const found = planOperation({
     now: Date.parse('2026-01-01T00:01:00Z'),
     pods: {},
     operation: {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdCluster, EtcdClusterStatus, PlanStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationSpec, EtcdOperationStatus } from '../../../src/crd/etcdoperation.ts';
-import { plan } from '../../../src/controllers/operation/plan.ts';
+import { planOperation } from '../../../src/controllers/operation/plan.ts';
 import { restartSpec } from '../../support/operations.ts';
 import { exampleSpec } from '../desired/example.ts';
 
@@ -34,7 +34,7 @@ describe('an operation on members that run', () => {
   const progress = (spec: Partial<EtcdOperationSpec>, what: Given, status?: EtcdOperationStatus): string => {
     const metadata = { namespace: 'prod', name: 'now', creationTimestamp: '2026-01-01T00:00:00Z' };
     const operation = { metadata, spec: restartSpec(spec), ...(status === undefined ? {} : { status }) };
-    const found = plan({ now, pods: {}, operation, cluster: clusterWith(what) });
+    const found = planOperation({ now, pods: {}, operation, cluster: clusterWith(what) });
     return 'reason' in found ? `${found.kind} ${found.reason}: ${found.message}` : found.kind;
   };
   const [defragment, move] = [{ type: 'Defragment' }, { type: 'MoveLeader', member: 'b' }] as const;

@@ -2,9 +2,9 @@
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdClusterStatus, PlanStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationStatus } from '../../../src/crd/etcdoperation.ts';
-import type { Observed, PodSeen } from '../../../src/controllers/operation/observed.ts';
-import { plan } from '../../../src/controllers/operation/plan.ts';
-import { statusOf } from '../../../src/controllers/operation/report.ts';
+import type { ObservedOperation, PodSeen } from '../../../src/controllers/operation/observed.ts';
+import { planOperation } from '../../../src/controllers/operation/plan.ts';
+import { reportOperation } from '../../../src/controllers/operation/report.ts';
 import { fromSnapshot } from '../../support/from-snapshot.ts';
 import { firstMembers } from '../../support/observed.ts';
 import { restartSpec } from '../../support/operations.ts';
@@ -35,13 +35,13 @@ interface Given {
   readonly deleting?: true;
 }
 
-function given({ pods = {}, status = {}, size = 3, deleting }: Given): Observed {
+function given({ pods = {}, status = {}, size = 3, deleting }: Given): ObservedOperation {
   const metadata = { name: 'shop', ...(deleting === true ? { deletionTimestamp: '2026-01-01T00:00:30Z' } : {}) };
   const whole = { observedGeneration: 1, size: 3, members: voters('a', 'b', 'c'), ...status };
   return { ...bare(), pods, cluster: { metadata, spec: exampleSpec({ size }), status: whole } };
 }
 
-const bare = (status?: EtcdOperationStatus, ttlAfterFinished?: string): Observed => ({
+const bare = (status?: EtcdOperationStatus, ttlAfterFinished?: string): ObservedOperation => ({
   now,
   pods: {},
   operation: {
@@ -57,7 +57,7 @@ describe('a restore', () => {
   const spec = restartSpec({ type: 'Restore', clusterID: 'cafe', restore: fromSnapshot });
   const progress = (status: Partial<EtcdClusterStatus>, size = 3): string => {
     const o = given({ status, size });
-    const found = plan({ ...o, operation: { ...o.operation, spec } });
+    const found = planOperation({ ...o, operation: { ...o.operation, spec } });
     return 'reason' in found ? `${found.kind} ${found.reason}: ${found.message}` : found.kind;
   };
   const kept = 'The old members stay until the data of the snapshot is complete.';
@@ -189,12 +189,12 @@ describe('a restart', () => {
       'inProgress ClusterDeleting: EtcdCluster shop is being deleted.',
     ],
   ])('%s', (_, what, says) => {
-    const decided = plan(given(what));
+    const decided = planOperation(given(what));
     expect('reason' in decided ? `${decided.kind} ${decided.reason}: ${decided.message}` : decided.kind).toBe(says);
   });
 
   test('without a cluster needs a person', () => {
-    expect(plan(bare())).toEqual({
+    expect(planOperation(bare())).toEqual({
       kind: 'stalled',
       reason: 'ClusterNotFound',
       message: 'Namespace prod has no EtcdCluster shop. Create the cluster, or delete this operation.',
@@ -205,7 +205,7 @@ describe('a restart', () => {
 test('for a type of a newer operator the plan does nothing', () => {
   const o = given({ pods: young });
   const operation = { ...o.operation, spec: { ...restartSpec(), type: JSON.parse('"OfTomorrow"') } };
-  expect(plan({ ...o, operation })).toMatchObject({ kind: 'stalled', reason: 'UnknownType' });
+  expect(planOperation({ ...o, operation })).toMatchObject({ kind: 'stalled', reason: 'UnknownType' });
 });
 
 describe('a complete operation', () => {
@@ -215,15 +215,17 @@ describe('a complete operation', () => {
     ['is kept until `ttlAfterFinished`', '31s', { kind: 'over', until: asked + 61_000 }],
     ['is then deleted', '30s', { kind: 'delete' }],
   ])('%s', (_, ttl, decided) => {
-    expect(plan(bare(done, ttl))).toEqual(decided);
+    expect(planOperation(bare(done, ttl))).toEqual(decided);
   });
 
   test('is never repeated', () => {
-    expect(plan({ ...given({ pods: { a: pod(-1000) } }), operation: bare(done).operation })).toEqual({ kind: 'over' });
+    expect(planOperation({ ...given({ pods: { a: pod(-1000) } }), operation: bare(done).operation })).toEqual({
+      kind: 'over',
+    });
   });
 
   test('gets a new observedGeneration, and no other change', () => {
-    expect(statusOf(bare(done), { kind: 'over' })).toEqual({ ...done, observedGeneration: 2 });
+    expect(reportOperation(bare(done), { kind: 'over' })).toEqual({ ...done, observedGeneration: 2 });
   });
 });
 
@@ -233,7 +235,7 @@ describe('the conditions, by kstatus', () => {
     ['stalled', 'Ready False, Reconciling False, Stalled True, Complete False'],
     ['succeeded', 'Ready True, Reconciling False, Stalled False, Complete True'],
   ] as const)('of %s', (kind, are) => {
-    const status = statusOf(given({}), { kind, reason: 'Why', message: 'So.' });
+    const status = reportOperation(given({}), { kind, reason: 'Why', message: 'So.' });
     expect(status.conditions?.map(({ type, status }) => `${type} ${status}`).join(', ')).toBe(are);
     expect(status.conditions?.map(({ reason }) => reason)).toEqual([
       'Why',
@@ -246,9 +248,9 @@ describe('the conditions, by kstatus', () => {
   });
 
   test('keep the time of their last change', () => {
-    const first = statusOf(given({}), { kind: 'inProgress', reason: 'A', message: 'A.' });
+    const first = reportOperation(given({}), { kind: 'inProgress', reason: 'A', message: 'A.' });
     const o = { ...given({}), now: now + 5_000 };
-    const second = statusOf(
+    const second = reportOperation(
       { ...o, operation: { ...o.operation, status: first } },
       { kind: 'succeeded', reason: 'B', message: 'B.' },
     );

@@ -1,6 +1,6 @@
 // The progress of a RecoverQuorum, and why it is refused for good.
 import { expect, test } from '@jest/globals';
-import { plan } from '../../../src/controllers/operation/plan.ts';
+import { planOperation } from '../../../src/controllers/operation/plan.ts';
 import type { EtcdClusterStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../src/crd/etcdoperation.ts';
 import { firstMembers } from '../../support/observed.ts';
@@ -17,7 +17,7 @@ function progress(
   asked: Partial<EtcdOperationSpec> = {},
   startTime?: string,
 ): string {
-  const found = plan({
+  const found = planOperation({
     now: Date.parse(time),
     pods: {},
     operation: {

@@ -4,8 +4,8 @@ import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../src/crd/etcdsnap
 import type { EtcdSnapshotScheduleSpec, EtcdSnapshotScheduleStatus } from '../../../src/crd/etcdsnapshotschedule.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import { messages } from '../../../src/crd/messages.ts';
-import type { Observed } from '../../../src/controllers/schedule/observed.ts';
-import { plan } from '../../../src/controllers/schedule/plan.ts';
+import type { ObservedSchedule } from '../../../src/controllers/schedule/observed.ts';
+import { planSchedule } from '../../../src/controllers/schedule/plan.ts';
 import { snapshotOf } from '../../../src/controllers/schedule/snapshot-of.ts';
 import { at, clusterID, complete, failed, scheduleSpec } from '../../support/schedules.ts';
 import { exampleSpec } from '../desired/example.ts';
@@ -25,7 +25,7 @@ interface Case {
 const look = (
   now: string,
   { spec, status, snapshots = [], size = 3, lacksCluster, began, deletingSince }: Case = {},
-): Observed => ({
+): ObservedSchedule => ({
   now: Date.parse(`2026-01-${now}Z`),
   schedule: {
     metadata: { ...at, creationTimestamp: '2026-01-01T12:00:00Z' },
@@ -64,8 +64,8 @@ const taken = (day: string, status?: EtcdSnapshotStatus, more: Record<string, st
   };
 };
 
-function step(o: Observed): string {
-  const { step, reason } = plan(o);
+function step(o: ObservedSchedule): string {
+  const { step, reason } = planSchedule(o);
   if (step === undefined) return reason;
   return step.kind === 'create'
     ? `create ${new Date(step.due).toISOString().slice(8, 16)}`
@@ -122,7 +122,7 @@ describe('a run', () => {
   });
 
   test('that cannot happen says what to change', () => {
-    expect(plan(look('02T02:00:00', { spec: { schedule: '0 0 30 2 *' } }))).toMatchObject({
+    expect(planSchedule(look('02T02:00:00', { spec: { schedule: '0 0 30 2 *' } }))).toMatchObject({
       state: 'stalled',
       message: messages.scheduleForm,
     });

@@ -3,16 +3,16 @@
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { isMadeSince, milliseconds } from '../../../values/time.ts';
 import { isFirstLook, whyNotNow } from '../first-look.ts';
-import type { Observed } from '../observed.ts';
-import { inProgress, type Progress } from '../progress.ts';
+import type { ObservedOperation } from '../observed.ts';
+import { inProgress, type OperationProgress } from '../progress.ts';
 
-export function checkIntegrity(o: Observed, cluster: EtcdCluster): Progress {
+export function checkIntegrity(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const refusal = isFirstLook(o) ? whyNotNow(cluster) : undefined;
   const words = 'The operator compares the data. This takes about 3 s for each GB.';
   return finished(o, cluster) ?? refusal ?? inProgress('ComparingData', words);
 }
 
-function finished({ operation: { metadata } }: Observed, cluster: EtcdCluster): Progress | undefined {
+function finished({ operation: { metadata } }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   const { comparedTime = '', members = [] } = cluster.status?.integrity ?? {};
   const asked = milliseconds(metadata?.creationTimestamp ?? '');
   if (!isMadeSince(milliseconds(comparedTime), asked)) return undefined;

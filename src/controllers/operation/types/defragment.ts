@@ -3,10 +3,10 @@
 import type { EtcdCluster, MemberStatus } from '../../../crd/etcdcluster.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { refusedAtFirstLook } from '../first-look.ts';
-import type { Observed } from '../observed.ts';
-import { refused, withPlan, type Progress } from '../progress.ts';
+import type { ObservedOperation } from '../observed.ts';
+import { refused, withPlan, type OperationProgress } from '../progress.ts';
 
-export function defragment(o: Observed, cluster: EtcdCluster): Progress {
+export function defragment(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { member } = o.operation.spec;
   const members = (cluster.status?.members ?? []).filter(
     ({ name, role }) => role === 'voter' && [undefined, name].includes(member),
@@ -21,9 +21,11 @@ export function defragment(o: Observed, cluster: EtcdCluster): Progress {
     : withPlan(cluster, 'Defragmenting', count);
 }
 
-const isDone = ({ operation: { metadata } }: Observed, { healthy, defragmentedTime = '' }: MemberStatus): boolean =>
-  healthy && milliseconds(defragmentedTime) >= milliseconds(metadata?.creationTimestamp ?? '');
+const isDone = (
+  { operation: { metadata } }: ObservedOperation,
+  { healthy, defragmentedTime = '' }: MemberStatus,
+): boolean => healthy && milliseconds(defragmentedTime) >= milliseconds(metadata?.creationTimestamp ?? '');
 
 /** With `compact`, the operation is the whole cure of a full database. */
-const awaitsWrites = ({ operation: { spec } }: Observed, { status }: EtcdCluster): boolean =>
+const awaitsWrites = ({ operation: { spec } }: ObservedOperation, { status }: EtcdCluster): boolean =>
   spec.compact === true && (status?.alarms ?? []).some((alarm) => alarm.startsWith('NOSPACE'));

@@ -2,10 +2,10 @@
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { refusedAtFirstLook } from '../first-look.ts';
-import type { Observed } from '../observed.ts';
-import { refused, withPlan, type Progress } from '../progress.ts';
+import type { ObservedOperation } from '../observed.ts';
+import { refused, withPlan, type OperationProgress } from '../progress.ts';
 
-export function moveLeader(o: Observed, cluster: EtcdCluster): Progress {
+export function moveLeader(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { member = '' } = o.operation.spec;
   const members = cluster.status?.members ?? [];
   if (members.some(({ name, leader }) => name === member && leader === true))
@@ -15,7 +15,10 @@ export function moveLeader(o: Observed, cluster: EtcdCluster): Progress {
 }
 
 /** A transfer takes milliseconds. It must not come as a surprise hours later. */
-function refusedInTime({ now, operation: { status } }: Observed, member: string): Progress | undefined {
+function refusedInTime(
+  { now, operation: { status } }: ObservedOperation,
+  member: string,
+): OperationProgress | undefined {
   const isLate = now - milliseconds(status?.startTime ?? '') >= longestMs;
   return isLate
     ? refused('NotMoved', `${member} could not take over within a minute, because not all members were healthy`)

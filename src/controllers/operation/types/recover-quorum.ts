@@ -3,10 +3,10 @@
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { whyNotRecovered } from '../../../crd/recovery.ts';
 import { replacedData, whyOtherCluster } from '../first-look.ts';
-import type { Observed } from '../observed.ts';
-import { inProgress, refused, withPlan, type Progress } from '../progress.ts';
+import type { ObservedOperation } from '../observed.ts';
+import { inProgress, refused, withPlan, type OperationProgress } from '../progress.ts';
 
-export function recoverQuorum(o: Observed, cluster: EtcdCluster): Progress {
+export function recoverQuorum(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { metadata, spec } = o.operation;
   const { recoveries = [] } = cluster.status ?? {};
   const done = recoveries.find((each) => each.clusterID === spec.clusterID && each.operation === metadata?.name);
@@ -19,14 +19,14 @@ export function recoverQuorum(o: Observed, cluster: EtcdCluster): Progress {
   );
 }
 
-function begin(cluster: EtcdCluster, asked: Observed['operation']['spec']): Progress {
+function begin(cluster: EtcdCluster, asked: ObservedOperation['operation']['spec']): OperationProgress {
   const why = whyRefused(cluster, asked);
   return why === undefined
     ? inProgress('RecoveringQuorum', 'The operator is about to stop the members that are left.')
     : refused('NotRecovered', why);
 }
 
-function whyRefused({ spec, status }: EtcdCluster, asked: Observed['operation']['spec']): string | undefined {
+function whyRefused({ spec, status }: EtcdCluster, asked: ObservedOperation['operation']['spec']): string | undefined {
   const { quorumLoss, restore } = status ?? {};
   if (spec.storage.medium === 'Memory') return 'the data is in memory, and ends with the Pods';
   if (restore !== undefined) return 'the cluster is being restored from a snapshot';

@@ -2,10 +2,10 @@
 // complete when the member has left, and the cluster has all its voters. Pure.
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { isFirstLook, whyNotNow, whyOtherCluster, whyPaused } from '../first-look.ts';
-import type { Observed } from '../observed.ts';
-import { refused, withPlan, type Progress } from '../progress.ts';
+import type { ObservedOperation } from '../observed.ts';
+import { refused, withPlan, type OperationProgress } from '../progress.ts';
 
-export function replaceMember(o: Observed, cluster: EtcdCluster): Progress {
+export function replaceMember(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { spec } = o.operation;
   const { member = '' } = spec;
   const refusal = isFirstLook(o) ? (whyOtherCluster(o, cluster) ?? whyRefused(cluster, member)) : undefined;
@@ -20,7 +20,7 @@ export function replaceMember(o: Observed, cluster: EtcdCluster): Progress {
 const isVoter = ({ status }: EtcdCluster, member: string): boolean =>
   status?.members?.some(({ name, role }) => name === member && role === 'voter') === true;
 
-const whyRefused = (cluster: EtcdCluster, member: string): Progress | undefined =>
+const whyRefused = (cluster: EtcdCluster, member: string): OperationProgress | undefined =>
   isVoter(cluster, member)
     ? (whyPaused(cluster) ?? whyNotNow(cluster))
     : refused('NoSuchMember', `the cluster has no voter ${member}`);

@@ -2,10 +2,10 @@
 // the Pod of each voter is younger than the operation, and ready. Pure.
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { isMadeSince, milliseconds } from '../../../values/time.ts';
-import type { Observed } from '../observed.ts';
-import { inProgress, withPlan, type Progress } from '../progress.ts';
+import type { ObservedOperation } from '../observed.ts';
+import { inProgress, withPlan, type OperationProgress } from '../progress.ts';
 
-export function restart(o: Observed, cluster: EtcdCluster): Progress {
+export function restart(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const name = `EtcdCluster ${cluster.metadata?.name ?? ''}`;
   if (cluster.metadata?.deletionTimestamp !== undefined)
     return inProgress('ClusterDeleting', `${name} is being deleted.`);
@@ -19,14 +19,14 @@ export function restart(o: Observed, cluster: EtcdCluster): Progress {
 
 type Members = readonly { readonly name: string }[];
 
-function progress(o: Observed, cluster: EtcdCluster, voters: Members): Progress {
+function progress(o: ObservedOperation, cluster: EtcdCluster, voters: Members): OperationProgress {
   const { restarted, ready } = countPods(o, voters);
   const count = `${String(restarted)} of ${String(voters.length)} members restarted.`;
   const isDone = ready === voters.length && ready === cluster.status?.size;
   return isDone ? { kind: 'succeeded', reason: 'Succeeded', message: count } : withPlan(cluster, 'Restarting', count);
 }
 
-function countPods({ operation, pods }: Observed, members: Members) {
+function countPods({ operation, pods }: ObservedOperation, members: Members) {
   const asked = milliseconds(operation.metadata?.creationTimestamp ?? '');
   const found = members.flatMap(({ name }) => pods[name] ?? []);
   const restarted = found.filter(({ deleting, createdAt }) => !deleting && isMadeSince(createdAt, asked));

@@ -5,10 +5,10 @@ import { natureOf } from '../../../crd/reasons.ts';
 import { restoreReasons } from '../../../crd/reasons/restore.ts';
 import { snapshotReasons } from '../../../crd/reasons/snapshot.ts';
 import { replacedData, whyOtherCluster } from '../first-look.ts';
-import type { Observed } from '../observed.ts';
-import { inProgress, refused, withPlan, type Progress } from '../progress.ts';
+import type { ObservedOperation } from '../observed.ts';
+import { inProgress, refused, withPlan, type OperationProgress } from '../progress.ts';
 
-export function restore(o: Observed, cluster: EtcdCluster): Progress {
+export function restore(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { metadata, spec } = o.operation;
   const { recoveries = [] } = cluster.status ?? {};
   const done = recoveries.find((each) => each.clusterID === spec.clusterID && each.operation === metadata?.name);
@@ -19,14 +19,14 @@ export function restore(o: Observed, cluster: EtcdCluster): Progress {
   );
 }
 
-const whyRefused = (o: Observed, cluster: EtcdCluster): Progress | undefined =>
+const whyRefused = (o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
   whyOtherCluster(o, cluster) ??
   (cluster.spec.storage.medium === 'Memory'
     ? refused('StorageInMemory', 'a restore needs storage.medium Disk')
     : undefined);
 
 /** The status of the cluster is then about another operation. When that one is complete, this one names an old cluster ID, and is refused. */
-function waiting({ status }: EtcdCluster, name = ''): Progress | undefined {
+function waiting({ status }: EtcdCluster, name = ''): OperationProgress | undefined {
   const other = status?.restore?.operation ?? name;
   if (other === name) return undefined;
   const message = `EtcdOperation ${other} restores its snapshot now, and this operation then changes nothing. To use this operation instead, delete ${other}.`;
@@ -34,7 +34,7 @@ function waiting({ status }: EtcdCluster, name = ''): Progress | undefined {
 }
 
 /** Without the other troubles of the cluster: they are often why somebody restores a snapshot. */
-function prepared({ spec, status }: EtcdCluster): Progress {
+function prepared({ spec, status }: EtcdCluster): OperationProgress {
   const kept = 'The old members stay until the data of the snapshot is complete.';
   if (spec.size === 0) return inProgress('ClusterHibernated', `${kept} The restore begins when you set spec.size.`);
   const { plan } = status ?? {};

@@ -2,10 +2,13 @@
 // when members trust no CA that is older than the operation: a certificate that somebody has copied then no longer works. Pure.
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { milliseconds } from '../../../values/time.ts';
-import type { Observed } from '../observed.ts';
-import { inProgress, withPlan, type Progress } from '../progress.ts';
+import type { ObservedOperation } from '../observed.ts';
+import { inProgress, withPlan, type OperationProgress } from '../progress.ts';
 
-export function rotateCertificates({ operation, trustingSince }: Observed, cluster: EtcdCluster): Progress {
+export function rotateCertificates(
+  { operation, trustingSince }: ObservedOperation,
+  cluster: EtcdCluster,
+): OperationProgress {
   if (cluster.spec.tls === undefined && cluster.status?.tls === undefined) {
     const name = cluster.metadata?.name ?? '';
     return inProgress(

@@ -3,8 +3,8 @@ import type { Answer, Task } from '../../../agent/task.ts';
 import { isReason, natureOf, type Reason } from '../../../crd/reasons.ts';
 import { milliseconds, rfc3339 } from '../../../values/time.ts';
 import { agentName } from '../desired/agent-pod.ts';
-import type { AgentSeen, Observed } from '../observed.ts';
-import type { Failure, Plan, Progress, Step } from '../progress.ts';
+import type { AgentSeen, ObservedSnapshot } from '../observed.ts';
+import type { Failure, SnapshotPlan, SnapshotProgress, SnapshotStep } from '../progress.ts';
 import { attemptOf, deletedAt, isEdited, startedAt } from '../assess/state.ts';
 
 export interface Work {
@@ -17,12 +17,12 @@ export interface Work {
   readonly reason: Reason;
   readonly doing: string;
   /** What follows when the agent has done its task. Undefined: the answer is incomplete. */
-  readonly done: (answer: Extract<Answer, { readonly ok: true }>) => Plan | undefined;
+  readonly done: (answer: Extract<Answer, { readonly ok: true }>) => SnapshotPlan | undefined;
   /** Creates the agent with this name, or says what is missing. */
-  readonly begin: (name: string) => Plan;
+  readonly begin: (name: string) => SnapshotPlan;
 }
 
-export function attempt(o: Observed, work: Work): Plan {
+export function attempt(o: ObservedSnapshot, work: Work): SnapshotPlan {
   const number = attemptOf(o.snapshot);
   const name = agentName(o.snapshot, work.kind, number);
   const agent = o.agents.find((each) => each.name === name);
@@ -36,7 +36,7 @@ export function attempt(o: Observed, work: Work): Plan {
   return done ?? withoutResult(o, work, agent, number);
 }
 
-function withoutResult(o: Observed, work: Work, agent: AgentSeen, number: number): Plan {
+function withoutResult(o: ObservedSnapshot, work: Work, agent: AgentSeen, number: number): SnapshotPlan {
   // A lost Pod has failed. Otherwise its end would hold up the next attempt.
   if (agent.content !== work.content && !isLost(o, agent))
     return working(work, 'The spec has changed.', remove([agent]));
@@ -45,7 +45,7 @@ function withoutResult(o: Observed, work: Work, agent: AgentSeen, number: number
 }
 
 /** Deletes the Pods that are not being deleted yet. */
-export const remove = (agents: readonly AgentSeen[]): readonly Step[] =>
+export const remove = (agents: readonly AgentSeen[]): readonly SnapshotStep[] =>
   agents
     .filter(({ endsAt }) => endsAt === undefined)
     .map(({ name, uid }) => ({ kind: 'DeleteAgent', name, uid }) as const);
@@ -53,15 +53,15 @@ export const remove = (agents: readonly AgentSeen[]): readonly Step[] =>
 export const working = (
   { reason, doing }: Work,
   words: string,
-  steps: readonly Step[] = [],
-): Plan & { readonly progress: Progress } => ({
+  steps: readonly SnapshotStep[] = [],
+): SnapshotPlan & { readonly progress: SnapshotProgress } => ({
   progress: { kind: 'inProgress', reason, message: `${doing} ${words}`.trim() },
   steps,
   againMs: soonMs,
 });
 
 /** Waits for something else than an agent. */
-export const waiting = (reason: Reason, message: string): Plan => ({
+export const waiting = (reason: Reason, message: string): SnapshotPlan => ({
   progress: { kind: kindOf(reason), reason, message },
   steps: [],
   againMs: idleMs,
@@ -71,14 +71,15 @@ const soonMs = 2_000;
 const idleMs = 5_000;
 
 /** The kubelet ends a Pod in its grace period. A Pod that is still there later is on a node that does not answer. */
-const isLost = ({ now }: Observed, { endsAt }: AgentSeen): boolean => endsAt !== undefined && now >= endsAt + lostMs;
+const isLost = ({ now }: ObservedSnapshot, { endsAt }: AgentSeen): boolean =>
+  endsAt !== undefined && now >= endsAt + lostMs;
 const lostMs = 60_000;
 
 /** A node group that grows on demand needs some minutes. After that, another Pod is tried, with the settings of then. */
 const startMs = 300_000;
 
 /** Why the attempt has failed. Undefined: it has not. */
-function failureOf(o: Observed, agent: AgentSeen): Pick<Failure, 'reason' | 'message' | 'time'> | undefined {
+function failureOf(o: ObservedSnapshot, agent: AgentSeen): Pick<Failure, 'reason' | 'message' | 'time'> | undefined {
   const time = rfc3339(o.now);
   if (isLost(o, agent))
     return { reason: 'SnapshotInterrupted', message: 'The node of the agent does not answer.', time };
@@ -98,7 +99,7 @@ function failureOf(o: Observed, agent: AgentSeen): Pick<Failure, 'reason' | 'mes
 const notStarted = ({ name, words }: AgentSeen): string =>
   `The Pod ${name} does not start: ${words === '' ? 'its volumes or its image are not ready' : words}.`;
 
-function progressOf(work: Work, agent: AgentSeen): Plan {
+function progressOf(work: Work, agent: AgentSeen): SnapshotPlan {
   if (agent.endsAt !== undefined) return working(work, 'The Pod of the agent is being deleted; another one follows.');
   if (agent.state === 'waiting' && agent.words !== '') return waiting('AgentNotStarted', notStarted(agent));
   const plan = working(work, '');
@@ -106,7 +107,7 @@ function progressOf(work: Work, agent: AgentSeen): Plan {
 }
 
 /** Kubernetes has refused the Pod of the agent. */
-export const notCreated = (o: Observed, words: string): Plan =>
+export const notCreated = (o: ObservedSnapshot, words: string): SnapshotPlan =>
   failed(
     o,
     {
@@ -122,7 +123,7 @@ export const notCreated = (o: Observed, words: string): Plan =>
  * The next attempt follows later and later. An edit ends the pause, and so does the deletion of the EtcdSnapshot. An edit begins the time again:
  * an older failure no longer counts, also if another step came between the edit and the next attempt.
  */
-function pausing(o: Observed, steps: readonly Step[]): Plan | undefined {
+function pausing(o: ObservedSnapshot, steps: readonly SnapshotStep[]): SnapshotPlan | undefined {
   const failure = o.snapshot.status?.lastFailure;
   if (failure === undefined || isEdited(o.snapshot) || o.now >= nextAt(failure)) return undefined;
   if (milliseconds(failure.time) < startedAt(o.snapshot, o.now)) return undefined;
@@ -139,10 +140,10 @@ const nextAt = ({ attempt: number, time }: Failure): number =>
 /** No watch reports that somebody has corrected the EtcdCluster. */
 const lookMs = 30_000;
 
-function failed({ now }: Observed, failure: Failure, steps: readonly Step[]): Plan {
+function failed({ now }: ObservedSnapshot, failure: Failure, steps: readonly SnapshotStep[]): SnapshotPlan {
   const reason = knownReason(failure.reason);
   const again = nextAt(failure);
-  const progress: Progress = {
+  const progress: SnapshotProgress = {
     kind: kindOf(reason),
     reason,
     message: `Attempt ${String(failure.attempt)} failed: ${failure.message} The next attempt is at ${rfc3339(again)}.`,
@@ -154,4 +155,4 @@ function failed({ now }: Observed, failure: Failure, steps: readonly Step[]): Pl
 /** The agent has the version of this operator, except during an upgrade. */
 const knownReason = (reason: string): Reason => (isReason(reason) ? reason : 'SnapshotInterrupted');
 
-const kindOf = (reason: Reason): Progress['kind'] => (natureOf(reason) === 'person' ? 'stalled' : 'inProgress');
+const kindOf = (reason: Reason): SnapshotProgress['kind'] => (natureOf(reason) === 'person' ? 'stalled' : 'inProgress');

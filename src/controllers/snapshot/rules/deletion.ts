@@ -4,11 +4,11 @@ import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { agentPod } from '../desired/agent-pod.ts';
 import { attempt, remove, waiting, working, type Work } from './attempt.ts';
-import type { Keeps, Observed } from '../observed.ts';
-import type { Plan, Stored } from '../progress.ts';
+import type { Keeps, ObservedSnapshot } from '../observed.ts';
+import type { SnapshotPlan, Stored } from '../progress.ts';
 import { deletedAt, placeOf } from '../assess/state.ts';
 
-export function deletion(o: Observed): Plan {
+export function deletion(o: ObservedSnapshot): SnapshotPlan {
   const { spec, status } = o.snapshot;
   const location = placeOf(o.snapshot);
   if (spec.deletionPolicy !== 'Delete' || location === undefined) {
@@ -22,7 +22,7 @@ export function deletion(o: Observed): Plan {
 }
 
 /** A wrong store never had any data. So the EtcdSnapshot does not wait until somebody corrects the store. */
-const isHopeless = ({ now, snapshot }: Observed, { progress }: Plan): boolean =>
+const isHopeless = ({ now, snapshot }: ObservedSnapshot, { progress }: SnapshotPlan): boolean =>
   progress?.kind === 'stalled' || (progress?.reason !== 'DeletingSnapshot' && now - deletedAt(snapshot) >= patienceMs);
 
 /** For a store that is down for a moment. */
@@ -36,7 +36,7 @@ const whys: Readonly<Record<Keeps, string>> = {
   Unknown: 'the operator is not allowed to read whether the namespace or the CRD is being deleted',
 };
 
-function workOf(o: Observed, location: Stored['location']): Work {
+function workOf(o: ObservedSnapshot, location: Stored['location']): Work {
   const work: Work = {
     kind: 'Delete',
     content: hash(location),
@@ -48,7 +48,7 @@ function workOf(o: Observed, location: Stored['location']): Work {
   return work;
 }
 
-function begin(o: Observed, location: Stored['location'], work: Work, name: string): Plan {
+function begin(o: ObservedSnapshot, location: Stored['location'], work: Work, name: string): SnapshotPlan {
   const { snapshot, cluster, program } = o;
   if (program === undefined) return waiting('UnknownImage', 'The operator does not know its own image.');
   const { destination, manifest, serviceAccountName } = location;
@@ -59,7 +59,7 @@ function begin(o: Observed, location: Stored['location'], work: Work, name: stri
   return working(work, '', [{ kind: 'CreateAgent', pod }]);
 }
 
-const release = (o: Observed, reason: Reason, message: string): Plan => ({
+const release = (o: ObservedSnapshot, reason: Reason, message: string): SnapshotPlan => ({
   progress: { kind: 'inProgress', reason, message },
   steps: [...remove(o.agents), { kind: 'SetFinalizer', present: false }],
 });

@@ -12,14 +12,14 @@ import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { agentPod } from '../desired/agent-pod.ts';
 import { attempt, remove, waiting, working, type Work } from './attempt.ts';
-import type { MemberSeen, Observed } from '../observed.ts';
-import type { Plan, Stored } from '../progress.ts';
+import type { MemberSeen, ObservedSnapshot } from '../observed.ts';
+import type { SnapshotPlan, Stored } from '../progress.ts';
 import { isDisputed } from '../assess/disputed.ts';
 import { attemptOf, hasFinalizer, startedAt, storedAt } from '../assess/state.ts';
 import { uriOf } from '../assess/uri.ts';
 import { verifying } from './verifying.ts';
 
-export function taking(o: Observed): Plan {
+export function taking(o: ObservedSnapshot): SnapshotPlan {
   const decided = next(o);
   const { progress } = decided;
   if (progress === undefined || progress.kind === 'succeeded' || progress.kind === 'failed') return decided;
@@ -32,7 +32,7 @@ export function taking(o: Observed): Plan {
   return { progress: { ...progress, kind: 'failed', reason: 'SnapshotFailed', message }, steps: remove(o.agents) };
 }
 
-const lastWords = ({ snapshot }: Observed): string | undefined => snapshot.status?.lastFailure?.message;
+const lastWords = ({ snapshot }: ObservedSnapshot): string | undefined => snapshot.status?.lastFailure?.message;
 
 /** What a snapshot is taken of, and how. */
 interface Asked {
@@ -40,7 +40,7 @@ interface Asked {
   readonly how: Pick<SnapshotTask, 'destination' | 'compression' | 'recipients' | 'verify' | 'ignoreAlarms'>;
 }
 
-function next(o: Observed): Plan {
+function next(o: ObservedSnapshot): SnapshotPlan {
   const { snapshot, cluster } = o;
   if (cluster === undefined) {
     const { metadata: { namespace = '' } = {}, spec } = snapshot;
@@ -58,10 +58,10 @@ function next(o: Observed): Plan {
 const isOfOther = ({ metadata, spec }: EtcdSnapshot, { destination, manifest }: Stored['location']): boolean =>
   !manifest.startsWith(folderOf(destination, { namespace: metadata?.namespace ?? '', name: spec.clusterName }));
 
-const recipientsFor = ({ snapshot }: Observed, { spec }: EtcdCluster): readonly string[] =>
+const recipientsFor = ({ snapshot }: ObservedSnapshot, { spec }: EtcdCluster): readonly string[] =>
   (snapshot.spec.encryption ?? spec.backup?.encryption)?.recipients ?? [];
 
-function take(o: Observed, cluster: EtcdCluster): Plan {
+function take(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   const { snapshot } = o;
   const { clusterName, deletionPolicy, compression, verify, ignoreAlarms } = snapshot.spec;
   const destination = snapshot.spec.destination ?? cluster.spec.backup?.destination;
@@ -78,12 +78,12 @@ function take(o: Observed, cluster: EtcdCluster): Plan {
 }
 
 /** The destination can be that of the cluster, and its edit is none of the EtcdSnapshot. */
-function isCorrected({ snapshot: { status } }: Observed, { how }: Asked): boolean {
+function isCorrected({ snapshot: { status } }: ObservedSnapshot, { how }: Asked): boolean {
   const last = status?.incompleteLocation?.destination;
   return last !== undefined && !same(last, how.destination);
 }
 
-function workOf(o: Observed, asked: Asked): Work {
+function workOf(o: ObservedSnapshot, asked: Asked): Work {
   const { clusterName } = o.snapshot.spec;
   const work: Work = {
     kind: 'Snapshot',
@@ -103,7 +103,7 @@ function workOf(o: Observed, asked: Asked): Work {
   return work;
 }
 
-function begin(o: Observed, asked: Asked, work: Work, name: string): Plan {
+function begin(o: ObservedSnapshot, asked: Asked, work: Work, name: string): SnapshotPlan {
   const { snapshot, program } = o;
   const { cluster } = asked;
   const member = memberOf(o);
@@ -129,7 +129,12 @@ function begin(o: Observed, asked: Asked, work: Work, name: string): Plan {
 const startMs = 300_000;
 
 /** Undefined if the cluster was never created. `agent`: the name of its Pod, and of the Secret with its certificate. */
-function taskOf(o: Observed, { cluster, how }: Asked, member: MemberSeen, agent: string): SnapshotTask | undefined {
+function taskOf(
+  o: ObservedSnapshot,
+  { cluster, how }: Asked,
+  member: MemberSeen,
+  agent: string,
+): SnapshotTask | undefined {
   const clusterID = cluster.status?.clusterID;
   if (clusterID === undefined) return undefined;
   const { namespace = '', name = '', uid = '' } = o.snapshot.metadata ?? {};
@@ -146,7 +151,7 @@ function taskOf(o: Observed, { cluster, how }: Asked, member: MemberSeen, agent:
 }
 
 /** A follower, because the hash of a large database blocks its member for seconds. Another one after each failure. */
-function memberOf({ members, snapshot }: Observed): MemberSeen | undefined {
+function memberOf({ members, snapshot }: ObservedSnapshot): MemberSeen | undefined {
   const followers = members.filter(({ isLeader }) => !isLeader);
   const candidates = followers.length > 0 ? followers : members;
   return candidates[(attemptOf(snapshot) - 1) % candidates.length];
@@ -159,7 +164,7 @@ const locationOf = ({ cluster, how }: Asked, manifest: string): Stored['location
     serviceAccountName: cluster.spec.backup?.agent?.serviceAccountName,
   });
 
-function complete(o: Observed, stored: Stored): Plan {
+function complete(o: ObservedSnapshot, stored: Stored): SnapshotPlan {
   const { revision, object } = stored.manifest;
   const message = `Revision ${revision} is in ${uriOf(stored.location.destination, object.name)}.`;
   if (o.snapshot.spec.verify === 'Restore') {

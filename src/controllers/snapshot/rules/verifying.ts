@@ -4,11 +4,11 @@ import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { proofURL } from '../../../etcd/restore.ts';
 import { hash } from '../../../values/hash.ts';
 import { proofPod } from '../desired/proof-pod.ts';
-import type { Observed } from '../observed.ts';
-import type { Plan, Stored } from '../progress.ts';
+import type { ObservedSnapshot } from '../observed.ts';
+import type { SnapshotPlan, Stored } from '../progress.ts';
 import { attempt, remove, waiting, working, type Work } from './attempt.ts';
 
-export function verifying(o: Observed, cluster: EtcdCluster, location: Stored['location']): Plan {
+export function verifying(o: ObservedSnapshot, cluster: EtcdCluster, location: Stored['location']): SnapshotPlan {
   // An edit can end the verification.
   if (o.snapshot.spec.verify !== 'Restore')
     return proven(o, 'Checksum', 'The snapshot is complete, without a restore.');
@@ -19,7 +19,7 @@ export function verifying(o: Observed, cluster: EtcdCluster, location: Stored['l
   return { progress: { ...progress, kind: 'failed', reason: 'VerificationFailed', message }, steps: remove(o.agents) };
 }
 
-function workOf(o: Observed, cluster: EtcdCluster, location: Stored['location']): Work {
+function workOf(o: ObservedSnapshot, cluster: EtcdCluster, location: Stored['location']): Work {
   const work: Work = {
     kind: 'Compare',
     content: hash(location),
@@ -38,7 +38,10 @@ interface Begun {
   readonly name: string;
 }
 
-function begin({ snapshot, program, members }: Observed, { cluster, location, work, name }: Begun): Plan {
+function begin(
+  { snapshot, program, members }: ObservedSnapshot,
+  { cluster, location, work, name }: Begun,
+): SnapshotPlan {
   const [member] = members;
   if (member === undefined)
     return waiting('NoHealthyMember', 'The operator needs a healthy member to choose the image.');
@@ -52,7 +55,7 @@ function begin({ snapshot, program, members }: Observed, { cluster, location, wo
   return working(work, '', [{ kind: 'CreateAgent', pod }]);
 }
 
-const proven = (o: Observed, verified: 'Checksum' | 'Restore', message: string): Plan => ({
+const proven = (o: ObservedSnapshot, verified: 'Checksum' | 'Restore', message: string): SnapshotPlan => ({
   progress: { kind: 'succeeded', reason: 'SnapshotComplete', message, verified },
   steps: remove(o.agents),
 });
