@@ -1,8 +1,9 @@
 // EtcdOperations in tests, and their controller for tests of the whole loop.
+import { runPass } from '../../src/controllers/passes.ts';
 import type { EtcdOperation, EtcdOperationSpec } from '../../src/crd/etcdoperation.ts';
 import { etcdOperations } from '../../src/crd/kinds.ts';
 import { KubeError } from '../../src/errors.ts';
-import { reconcile } from '../../src/controllers/operation/reconcile.ts';
+import { operationController } from '../../src/controllers/operation/controller.ts';
 import { at, type Around, type Ground, type Operator } from './loop.ts';
 import { Passes } from './passes.ts';
 
@@ -38,7 +39,7 @@ export class Operations extends Passes {
 
   constructor(ground: Ground, around?: Around) {
     const sources = { kube: ground.kube, now: () => ground.now };
-    super(ground, (ports, key) => reconcile({ ...ports, sources }, key), around);
+    super(ground, (ports, key) => runPass(operationController, { ...ports, sources }, key), around);
     this.#ground = ground;
   }
 

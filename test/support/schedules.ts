@@ -1,8 +1,9 @@
 // EtcdSnapshotSchedules in tests: their controller, and a snapshot controller that does what a test says.
+import { runPass } from '../../src/controllers/passes.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../src/crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule, EtcdSnapshotScheduleSpec } from '../../src/crd/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../src/crd/kinds.ts';
-import { reconcile } from '../../src/controllers/schedule/reconcile.ts';
+import { scheduleController } from '../../src/controllers/schedule/controller.ts';
 import { rfc3339 } from '../../src/values/time.ts';
 import { exampleSpec } from '../unit/desired/example.ts';
 import { FakeKube, type Other } from './fake-kube.ts';
@@ -98,7 +99,7 @@ export class ScheduleGround {
 export class Schedules extends Passes {
   constructor(ground: ScheduleGround, around?: Around) {
     const sources = { kube: ground.kube, now: () => ground.now };
-    super(ground, (ports, key) => reconcile({ ...ports, sources }, key), around);
+    super(ground, (ports, key) => runPass(scheduleController, { ...ports, sources }, key), around);
   }
 
   pass(): Promise<void> {

@@ -1,11 +1,12 @@
 // EtcdSnapshots in tests: a cluster with three members, agents that answer as a test says, and operators that can be stopped at any write.
-import type { Answer, Manifest } from '../../src/agent/task.ts';
-import { taskVariable } from '../../src/agent/task.ts';
+import { taskVariable, type Answer, type Manifest } from '../../src/agent/task.ts';
+import { runPass, type PassPorts } from '../../src/controllers/passes.ts';
+import type { SnapshotSources } from '../../src/controllers/snapshot/observe.ts';
 import type { EtcdClusterSpec } from '../../src/crd/etcdcluster.ts';
 import type { EtcdSnapshot, EtcdSnapshotSpec } from '../../src/crd/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots } from '../../src/crd/kinds.ts';
 import { labels } from '../../src/crd/labels.ts';
-import { reconcile, type Ports } from '../../src/controllers/snapshot/reconcile.ts';
+import { snapshotController } from '../../src/controllers/snapshot/controller.ts';
 import type { Told } from '../../src/kube/events.ts';
 import { definitions, namespaces, pods, type Pod } from '../../src/kube/objects.ts';
 import { exampleSpec } from '../unit/desired/example.ts';
@@ -148,7 +149,7 @@ export class Snapshots {
   /** After how many milliseconds the last pass wants the next one. Undefined: only after a change. */
   nextMs: number | undefined;
   readonly #ground: SnapshotGround;
-  readonly #ports: Ports;
+  readonly #ports: PassPorts<SnapshotSources>;
 
   constructor(ground: SnapshotGround, around: Around = (_, go) => go()) {
     this.#ground = ground;
@@ -169,8 +170,8 @@ export class Snapshots {
     const { items } = await this.#ground.others.list(etcdSnapshots, { namespace: at.namespace });
     for (const { metadata } of items) {
       this.nextMs = undefined;
-      await reconcile(this.#ports, `${at.namespace}/${metadata?.name ?? ''}`).catch((error: unknown) =>
-        this.errors.push(error),
+      await runPass(snapshotController, this.#ports, `${at.namespace}/${metadata?.name ?? ''}`).catch(
+        (error: unknown) => this.errors.push(error),
       );
     }
   }

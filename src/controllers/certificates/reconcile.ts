@@ -1,6 +1,5 @@
 // One pass over the certificates of a cluster: observe → plan → act. The ConfigMap that it publishes is the report: the cluster controller
-// puts it into the status.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+// puts it into the status. So this controller has no status to write, and does not use `runPass`.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { disposition, isRefusal } from '../../errors.ts';
@@ -9,16 +8,14 @@ import type { Told } from '../../kube/events.ts';
 import type { Name } from '../../kube/kube.ts';
 import { configMaps } from '../../kube/objects.ts';
 import { rfc3339 } from '../../values/time.ts';
-import type { PassPorts } from '../passes.ts';
+import { observeAgainMs, type PassPorts } from '../passes.ts';
 import { executeCertificateStep, noteRefusal } from './act.ts';
 import { observeCertificates, type Look, type CertificateSources } from './observe.ts';
 import type { ObservedCertificates } from './observed.ts';
 import { durationOf, planCertificates, readersReadyAt, type CertificateStep } from './plan.ts';
 import type { Side } from './wanted.ts';
 
-export type CertificatePorts = PassPorts<CertificateSources, EtcdCluster>;
-
-const againMs = 200;
+export type CertificatePorts = PassPorts<CertificateSources>;
 
 /** Certificates are renewed weeks before their end. A person can change or delete a Secret, and the operator does not watch Secrets. */
 const idleMs = 300_000;
@@ -41,7 +38,7 @@ export async function reconcileCertificates(ports: CertificatePorts, key: string
     ports.later(key, untilNextLook(look.observed));
   } catch (error) {
     if (disposition(error) !== 'observeAgain') return reportRefusal(ports, { namespace, name }, error);
-    ports.later(key, againMs);
+    ports.later(key, observeAgainMs);
   }
 }
 

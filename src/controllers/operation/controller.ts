@@ -1,16 +1,58 @@
-// Starts the controller of EtcdOperations.
+// The controller of EtcdOperations. It reports their progress: the controller of clusters does what an operation asks for.
+import type { EtcdOperation } from '../../crd/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
-import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
-import { portsOf } from '../passes.ts';
-import { reconcile, type Ports } from './reconcile.ts';
+import { natureOf } from '../../crd/reasons.ts';
+import type { Told } from '../../kube/events.ts';
+import type { Controller, ControllerOptions } from '../loop.ts';
+import { startController, type SmallController } from '../passes.ts';
+import type { Writer } from '../status.ts';
+import { observeOperation } from './observe.ts';
+import type { ObservedOperation } from './observed.ts';
+import { planOperation, type OperationPlan } from './plan.ts';
+import { reportOperation } from './report.ts';
 
-export function startOperations(options: ControllerOptions): Controller {
-  const loop: Loop = startLoop(options, {
-    subject: 'operation',
-    watches: scopesOf(options.namespaces).map((scope) => ({ kind: etcdOperations, scope })),
-    onChange: (_, object) => loop.ring(keyOf(object)),
-    pass: (key) => reconcile(ports, key),
-  });
-  const ports: Ports = portsOf(options, loop, 'operation', { kube: options.kube, now: () => Date.now() });
-  return loop;
+export const operationController: SmallController<'operation', ObservedOperation, OperationPlan> = {
+  subject: 'operation',
+  kind: etcdOperations,
+  observe: observeOperation,
+  plan: planOperation,
+  report: reportOperation,
+  event: operationEvent,
+  act: actOnOperation,
+  nextPassMs: nextOperationPassMs,
+};
+
+export const startOperations = (options: ControllerOptions): Controller =>
+  startController(options, operationController, { kube: options.kube, now: () => Date.now() });
+
+function operationEvent(plan: OperationPlan): Told | undefined {
+  if (!('reason' in plan)) return undefined;
+  const { kind, reason, message } = plan;
+  return { type: kind === 'stalled' || kind === 'refused' ? 'Warning' : 'Normal', reason, message };
+}
+
+/** Deletes an operation after its time to live. */
+async function actOnOperation(
+  { kube, mayWrite }: Writer,
+  { metadata }: EtcdOperation,
+  plan: OperationPlan,
+): Promise<void> {
+  if (plan.kind !== 'delete') return;
+  const { name = '', namespace = '', uid = '' } = metadata ?? {};
+  mayWrite(namespace);
+  await kube.delete(etcdOperations, { namespace, name }, uid);
+}
+
+const inProgressMs = 1_000;
+const idleMs = 5_000;
+
+/** Longer timers overflow in Node. */
+const longestMs = 3_600_000;
+
+/** The controller does not watch the cluster, so passes follow by time. Waits for a person or for the spec are checked less often. */
+function nextOperationPassMs({ now }: ObservedOperation, plan: OperationPlan): number | undefined {
+  if (plan.kind === 'over') return plan.until === undefined ? undefined : Math.min(plan.until - now, longestMs);
+  if (plan.kind === 'succeeded' || plan.kind === 'refused') return 0;
+  if (plan.kind === 'delete') return undefined;
+  return plan.kind === 'stalled' || natureOf(plan.reason) === 'purpose' ? idleMs : inProgressMs;
 }

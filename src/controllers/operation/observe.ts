@@ -7,17 +7,12 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { condition, configMaps, pods, type Pod } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
+import type { PassSources } from '../passes.ts';
 import type { ObservedOperation, PodSeen } from './observed.ts';
-
-export interface Sources {
-  readonly kube: Kube;
-  /** Milliseconds since the epoch. */
-  readonly now: () => number;
-}
 
 /** Undefined if the operation does not exist. */
 export async function observeOperation(
-  { kube, now }: Sources,
+  { kube, now }: PassSources,
   at: Required<Name>,
 ): Promise<ObservedOperation | undefined> {
   const operation = await orAbsent(kube.get(etcdOperations, at));

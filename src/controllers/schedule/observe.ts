@@ -6,18 +6,13 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
+import type { PassSources } from '../passes.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { toDelete } from './snapshots.ts';
 
-export interface Sources {
-  readonly kube: Kube;
-  /** Milliseconds since the epoch. */
-  readonly now: () => number;
-}
-
 /** Undefined if the schedule does not exist, or is being deleted. Its snapshots stay. */
 export async function observeSchedule(
-  { kube, now }: Sources,
+  { kube, now }: PassSources,
   at: Required<Name>,
 ): Promise<ObservedSchedule | undefined> {
   const { namespace, name } = at;

@@ -3,6 +3,7 @@ import { messages } from '../../crd/messages.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { isReason, reasons, type Reason } from '../../crd/reasons.ts';
 import { isSchedule, isTimeZone } from '../../crd/windows.ts';
+import type { KubeError } from '../../errors.ts';
 import { lastUntil, nextAfter } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
 import { milliseconds } from '../../values/time.ts';
@@ -23,6 +24,8 @@ export interface SchedulePlan {
   /** When the next snapshot is due, in milliseconds since the epoch. */
   readonly next?: number;
   readonly step?: ScheduleStep;
+  /** Why Kubernetes has refused the step. */
+  readonly refusal?: KubeError;
 }
 
 export function planSchedule(o: ObservedSchedule): SchedulePlan {

@@ -1,7 +1,6 @@
-// The status of a schedule, from an observation, its plan, and how the step ended. Pure.
+// The status of a schedule, from an observation and its plan. Pure.
 import { dated, type Verdict } from '../../crd/conditions.ts';
 import type { EtcdSnapshotScheduleStatus } from '../../crd/etcdsnapshotschedule.ts';
-import type { KubeError } from '../../errors.ts';
 import { retrying } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -9,26 +8,20 @@ import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
 import { active, newestGood, takenAt } from './snapshots.ts';
 
-/** `refusal`: why Kubernetes refused the step. */
-export function reportSchedule(
-  o: ObservedSchedule,
-  plan: SchedulePlan,
-  refusal?: KubeError,
-): EtcdSnapshotScheduleStatus {
+export function reportSchedule(o: ObservedSchedule, plan: SchedulePlan): EtcdSnapshotScheduleStatus {
   const { schedule, now } = o;
   return withoutUndefined<EtcdSnapshotScheduleStatus>({
     observedGeneration: schedule.metadata?.generation ?? 0,
-    lastScheduleTime: lastScheduleTime(o, refusal === undefined ? plan : undefined),
+    lastScheduleTime: lastScheduleTime(o, plan),
     ...newest(o),
     nextScheduleTime: plan.next === undefined ? undefined : rfc3339(plan.next),
     active: namesOfActive(o),
-    conditions: Object.entries(verdicts(plan, refusal)).map(([type, verdict]) => dated(schedule, now, type, verdict)),
+    conditions: Object.entries(verdicts(plan)).map(([type, verdict]) => dated(schedule, now, type, verdict)),
   });
 }
 
-/** `done`: the plan, if its step succeeded. */
-const lastScheduleTime = ({ schedule }: ObservedSchedule, done: SchedulePlan | undefined): string | undefined =>
-  done?.step?.kind === 'create' ? rfc3339(done.step.due) : schedule.status?.lastScheduleTime;
+const lastScheduleTime = ({ schedule }: ObservedSchedule, { step, refusal }: SchedulePlan): string | undefined =>
+  step?.kind === 'create' && refusal === undefined ? rfc3339(step.due) : schedule.status?.lastScheduleTime;
 
 function newest(o: ObservedSchedule) {
   const { good, verified } = newestGood(o);
@@ -47,7 +40,7 @@ function namesOfActive(o: ObservedSchedule): string[] | undefined {
   return names.length === 0 ? undefined : names.slice(0, mostActive);
 }
 
-function verdicts({ state, reason, message }: SchedulePlan, refusal: KubeError | undefined): Record<string, Verdict> {
+function verdicts({ state, reason, message, refusal }: SchedulePlan): Record<string, Verdict> {
   const refused = refusal && { reason: refusal.code, message: retrying(refusal.message) };
   const is = (isSo: boolean): Verdict => ({ status: isSo ? 'True' : 'False', reason, message, ...refused });
   const isStalled = state === 'stalled';

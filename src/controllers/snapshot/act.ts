@@ -7,13 +7,13 @@ import type { Kube } from '../../kube/kube.ts';
 import { pods } from '../../kube/objects.ts';
 import type { Writer } from '../status.ts';
 import { createIdentity, issueIdentity } from './identity.ts';
-import type { SnapshotStep } from './progress.ts';
+import type { SnapshotPlan, SnapshotStep } from './progress.ts';
 
 /** `snapshot` has the resourceVersion of the last write. */
 export async function actOnSnapshot(
   { kube, mayWrite }: Writer,
   snapshot: EtcdSnapshot,
-  steps: readonly SnapshotStep[],
+  { steps }: SnapshotPlan,
 ): Promise<void> {
   for (const step of steps) {
     mayWrite(snapshot.metadata?.namespace ?? '');

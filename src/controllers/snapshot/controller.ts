@@ -1,29 +1,41 @@
-// Starts the controller of EtcdSnapshots.
+// The controller of EtcdSnapshots. It starts the agents that store, verify and delete the data.
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
-import { pods, type KubeObject } from '../../kube/objects.ts';
-import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
-import { portsOf } from '../passes.ts';
+import type { Told } from '../../kube/events.ts';
+import { pods } from '../../kube/objects.ts';
+import type { Controller, ControllerOptions } from '../loop.ts';
+import { startController, type SmallController } from '../passes.ts';
+import { actOnSnapshot } from './act.ts';
 import { agentAppName } from './desired/agent-pod.ts';
-import type { SnapshotSources } from './observe.ts';
-import { reconcile, type Ports } from './reconcile.ts';
+import { observeSnapshot, type SnapshotSources } from './observe.ts';
+import type { ObservedSnapshot } from './observed.ts';
+import { planSnapshot } from './plan.ts';
+import type { SnapshotPlan } from './progress.ts';
+import { reportSnapshot } from './report.ts';
+import { notCreated } from './rules/attempt.ts';
+
+export const snapshotController: SmallController<'snapshot', ObservedSnapshot, SnapshotPlan, SnapshotSources> = {
+  subject: 'snapshot',
+  kind: etcdSnapshots,
+  related: [{ kind: pods, labels: { [labels.name]: agentAppName }, nameLabel: labels.snapshot }],
+  observe: observeSnapshot,
+  plan: planSnapshot,
+  report: reportSnapshot,
+  event: snapshotEvent,
+  act: actOnSnapshot,
+  // Without its Pod, this attempt has failed. The pauses between attempts are the back-off.
+  afterRefusal: (o, { steps }, { message }) =>
+    steps.some(({ kind }) => kind === 'CreateAgent') ? { plan: notCreated(o, message), fails: false } : undefined,
+  nextPassMs: (_, { againMs }) => againMs,
+};
 
 export type SnapshotOptions = ControllerOptions & Pick<SnapshotSources, 'agents'>;
 
-export function startSnapshots(options: SnapshotOptions): Controller {
-  const loop: Loop = startLoop(options, {
-    subject: 'snapshot',
-    watches: scopesOf(options.namespaces).flatMap((scope) => [
-      { kind: etcdSnapshots, scope },
-      { kind: pods, scope: { ...scope, labels: { [labels.name]: agentAppName } } },
-    ]),
-    onChange: (kind, object) => loop.ring(kind === pods ? snapshotOf(object) : keyOf(object)),
-    pass: (key) => reconcile(ports, key),
-  });
-  const { kube, agents } = options;
-  const ports: Ports = portsOf(options, loop, 'snapshot', { kube, agents, now: () => Date.now() });
-  return loop;
-}
+export const startSnapshots = (options: SnapshotOptions): Controller =>
+  startController(options, snapshotController, { kube: options.kube, agents: options.agents, now: () => Date.now() });
 
-const snapshotOf = ({ metadata }: KubeObject): string =>
-  `${metadata?.namespace ?? ''}/${metadata?.labels?.[labels.snapshot] ?? ''}`;
+function snapshotEvent({ progress }: SnapshotPlan): Told | undefined {
+  if (progress === undefined) return undefined;
+  const { kind, reason, message } = progress;
+  return { type: kind === 'stalled' || kind === 'failed' ? 'Warning' : 'Normal', reason, message };
+}

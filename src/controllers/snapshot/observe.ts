@@ -9,16 +9,14 @@ import type { Kube, Name } from '../../kube/kube.ts';
 import { condition, definitions, namespaces, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { agentContainer } from '../../agent/task.ts';
+import type { PassSources } from '../passes.ts';
 import { agentSeen } from './assess/agent-seen.ts';
 import { programOf, type AgentSource } from '../agent-program.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
 import { isNewest } from './assess/newest.ts';
 import { deletesData, isOver } from './assess/state.ts';
 
-export interface SnapshotSources {
-  readonly kube: Kube;
-  /** Milliseconds since the epoch. */
-  readonly now: () => number;
+export interface SnapshotSources extends PassSources {
   readonly agents: AgentSource;
 }
 
