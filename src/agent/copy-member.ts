@@ -1,12 +1,17 @@
 // Copies the data of an old member whose cluster has lost its quorum. The old volume is mounted read-only, so that another attempt finds the same.
 // Danger avoided: etcd drops acknowledged writes if it starts alone on data whose last entries are not marked as committed.
-import { cp, mkdir, rm } from 'node:fs/promises';
+import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { copyServerName } from '../etcd/restore.ts';
-import { writeIdentity } from './identity.ts';
+import { copyServerName, restorePaths } from '../etcd/restore.ts';
+import { snapshotOpener } from '../etcd/snapshot.ts';
+import { CheckedStream } from './check-stream.ts';
+import { Failure } from './failure.ts';
+import { writeIdentity, readIdentity } from './identity.ts';
+import { onceStarted, type Patience } from './once-started.ts';
 import { commitAll, readLog } from './raft-log.ts';
 import { noteSource, restoredBefore, withRoom } from './restored-volume.ts';
-import type { Answer, CopyTask, ReadLogTask } from './task.ts';
+import { withinTime } from './silence.ts';
+import type { Answer, CopyTask, ReadLogTask, SaveTask } from './task.ts';
 
 export async function copyMember(task: CopyTask): Promise<Answer> {
   const before = await restoredBefore(task);
@@ -30,3 +35,26 @@ export const readLogOf = async ({ from }: ReadLogTask): Promise<Answer> => ({
 
 const member = 'member';
 const log = `${member}/wal`;
+
+export interface SaveTools extends Patience {
+  /** How long etcd can be silent, in milliseconds. */
+  readonly silenceMs: number;
+  /** The address of the copy. */
+  readonly host: string;
+}
+
+/** Saves a snapshot of the copy. Its etcd runs alone, in the same Pod. */
+export async function saveCopy({ folder, copy }: SaveTask, tools: SaveTools): Promise<Answer> {
+  const { host, silenceMs } = tools;
+  const openSnapshot = snapshotOpener(readIdentity);
+  // Etcd answers the read before the stream only when it has applied the whole log.
+  const stream = await onceStarted(() => openSnapshot({ host, serverName: copyServerName, tls: copy }), tools);
+  const silent = () => new Failure('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
+  const checked = new CheckedStream(withinTime(stream.pieces, silenceMs, silent), stream.revision);
+  try {
+    await withRoom(writeFile(restorePaths(folder).snapshot, checked, { flag: 'wx', mode: 0o600 }), 'the snapshot');
+  } finally {
+    stream.cancel();
+  }
+  return { ok: true };
+}

@@ -1,6 +1,8 @@
 // Downloads a snapshot to the volume of the member that will be restored. Etcd's own tool reads the file only if all digests are right.
 import { createHash } from 'node:crypto';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { Readable, pipeline } from 'node:stream';
+import { createZstdDecompress } from 'node:zlib';
 import { StoreError } from '../errors.ts';
 import { restorePaths } from '../etcd/restore.ts';
 import { Failure } from './failure.ts';
@@ -9,7 +11,6 @@ import { dataOf } from './names.ts';
 import { noteSource, restoredBefore, withRoom } from './restored-volume.ts';
 import type { Answer, FetchTask, Manifest } from './task.ts';
 import { Measure, readObject, reporting, type ReadTools } from './transfer.ts';
-import { unpack } from './unpack.ts';
 
 export interface FetchTools extends ReadTools {
   /** The folder with the identities of age. */
@@ -37,6 +38,23 @@ async function download({ manifest, manifestName }: Found, path: string, tools: 
   const content = unpack(packed, object, tools.identities);
   const written = writeFile(path, checked(content, database, tools.stopping), { flag: 'wx', mode: 0o600 });
   await withRoom(written, 'the snapshot');
+}
+
+/** Decrypts and decompresses. `identities` is a folder with the identities of age. */
+async function* unpack(
+  object: AsyncIterable<Uint8Array>,
+  { compression, recipients }: Pick<Manifest['object'], 'compression' | 'recipients'>,
+  identities: string,
+): AsyncGenerator<Uint8Array> {
+  const compressed =
+    recipients.length === 0 ? object : await (await import('./decryption.ts')).decrypt(object, identities);
+  yield* compression === 'Zstd' ? decompress(compressed) : compressed;
+}
+
+function decompress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  const input = Readable.from(source, { objectMode: false, highWaterMark: 256 * 1024 });
+  // The reader of the output gets the errors.
+  return pipeline(input, createZstdDecompress({ chunkSize: 128 * 1024 }), () => undefined);
 }
 
 const digestSize = 32;

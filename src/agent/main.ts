@@ -9,13 +9,12 @@ import { snapshotOpener } from '../etcd/snapshot.ts';
 import { openStore } from '../stores/open.ts';
 import { answerTo, Failure } from './failure.ts';
 import { compareRestored } from './compare-restored.ts';
-import { copyMember, readLogOf } from './copy-member.ts';
+import { copyMember, readLogOf, saveCopy } from './copy-member.ts';
 import { fetchSnapshot } from './fetch-snapshot.ts';
 import { finishRestore } from './finish-restore.ts';
 import { readIdentity } from './identity.ts';
 import type { Patience } from './once-started.ts';
 import { removeSnapshot } from './remove-snapshot.ts';
-import { saveCopy } from './save-copy.ts';
 import { takeSnapshot } from './take-snapshot.ts';
 import {
   caFolder,

@@ -4,7 +4,6 @@ import { createReadStream } from 'node:fs';
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { addToChecksum } from './castagnoli.ts';
 import { Failure } from './failure.ts';
 import type { LastEntry } from './task.ts';
 
@@ -187,4 +186,18 @@ function written(fields: Fields): Uint8Array {
     else if (value !== undefined) writer.tag(Number(number), WireType.LengthDelimited).bytes(value);
   }
   return writer.finish();
+}
+
+/** For the checksum CRC-32C. Node has only the one of zip files. */
+const castagnoli = Uint32Array.from({ length: 256 }, (_, byte) => {
+  let value = byte;
+  for (let bit = 0; bit < 8; bit += 1) value = value & 1 ? (value >>> 1) ^ 0x82f63b78 : value >>> 1;
+  return value;
+});
+
+/** The checksum of all bytes so far. `checksum`: of the bytes before these, at first 0. */
+export function addToChecksum(checksum: number, bytes: Uint8Array): number {
+  let value = ~checksum;
+  for (const byte of bytes) value = (castagnoli[(value ^ byte) & 255] ?? 0) ^ (value >>> 8);
+  return ~value >>> 0;
 }

@@ -1,12 +1,12 @@
 // Moves the database from etcd into the store, and reads it back.
 import { createHash } from 'node:crypto';
+import { Readable, pipeline } from 'node:stream';
+import { constants, createZstdCompress } from 'node:zlib';
 import type { Endpoint } from '../etcd/etcd.ts';
 import type { OpenSnapshot } from '../etcd/snapshot.ts';
 import type { Store } from '../stores/store.ts';
 import { CheckedStream, type Database } from './check-stream.ts';
 import { Failure } from './failure.ts';
-import { joinPieces } from './join-pieces.ts';
-import { pack } from './pack.ts';
 import { readWithinTime, withinTime } from './silence.ts';
 import type { Manifest, SnapshotTask } from './task.ts';
 
@@ -57,6 +57,48 @@ export async function storeDatabase(
     cancel();
   }
   return { database: checked.database(), object: { name, ...measure.result() } };
+}
+
+const joinedSize = 256 * 1024;
+
+/** Etcd sends 32 KiB at a time, and each piece wakes the thread that compresses. So small pieces are joined. */
+export async function* joinPieces(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  // A new one each time: the thread still reads from the last ones.
+  let joined = Buffer.allocUnsafeSlow(joinedSize);
+  let filled = 0;
+  for await (const piece of pieces) {
+    if (filled + piece.length > joinedSize) {
+      yield joined.subarray(0, filled);
+      joined = Buffer.allocUnsafeSlow(Math.max(joinedSize, piece.length));
+      filled = 0;
+    }
+    joined.set(piece, filled);
+    filled += piece.length;
+  }
+  if (filled > 0) yield joined.subarray(0, filled);
+}
+
+/** Compresses and encrypts the database on its way to the store. */
+export async function* pack(
+  database: AsyncIterable<Uint8Array>,
+  { compression, recipients }: Pick<SnapshotTask, 'compression' | 'recipients'>,
+): AsyncGenerator<Uint8Array> {
+  const compressed = compression === 'Zstd' ? compress(database) : database;
+  if (recipients.length === 0) {
+    yield* compressed;
+  } else {
+    const { encrypt } = await import('./encryption.ts');
+    yield* encrypt(compressed, recipients);
+  }
+}
+
+/** The fastest level: higher ones cost more time than they save in the transfer. */
+const params = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
+
+function compress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  const input = Readable.from(source, { objectMode: false, highWaterMark: 256 * 1024 });
+  // The reader of the output gets the errors.
+  return pipeline(input, createZstdCompress({ chunkSize: 128 * 1024, params }), () => undefined);
 }
 
 /** Reads the object again, and deletes it if it is not what was written. */

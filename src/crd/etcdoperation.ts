@@ -7,7 +7,7 @@ import { restoreInPlace } from './restore.ts';
 import { choice, flag, list, object, text, time, word, type Rule } from './schema.ts';
 import { condition, observedGeneration } from './status.ts';
 
-/** Each type has a file in controllers/operation/types. */
+/** Each type has a line in `operationTypes` of controllers/operation/plan.ts. */
 const types = [
   'CheckIntegrity',
   'Defragment',

@@ -1,7 +1,7 @@
 // Access by a kubeconfig. client-node handles certificates, tokens, exec plugins, OIDC and proxies.
 // Its own requests open a connection each, so ours replace them. Loading all of client-node takes a third of a second.
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
-import type { Access } from './request-access.ts';
+import type { Access } from './access.ts';
 
 /** Without a file, client-node invents one of these contexts. No request to their servers can succeed. */
 const invented: Readonly<Record<string, string>> = {

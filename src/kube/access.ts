@@ -1,7 +1,20 @@
 // The address of the API server, and how requests authenticate. In a Pod, two files have both.
 // client-node reads other kubeconfigs. Its 25 MB are loaded only then.
 import { readFile } from 'node:fs/promises';
-import type { Access } from './request-access.ts';
+import type { OutgoingHttpHeaders } from 'node:http';
+import type { RequestOptions } from 'node:https';
+
+/** A request before it is sent. */
+export type Request = Omit<RequestOptions, 'headers'> & { headers: OutgoingHttpHeaders };
+
+export interface Access {
+  /** URL of the API server. */
+  readonly server: string;
+  /** Adds the credentials to a request. Called for each request, because tokens and certificates change. */
+  authenticate(options: Request): Promise<void>;
+  /** True if requests must use the agent that `authenticate` sets, because it knows the proxy. */
+  readonly isProxied: boolean;
+}
 
 /** `kubeConfig` is the path of a file. Default: KUBECONFIG, the ServiceAccount of the Pod, or the home folder. Throws if there is none. */
 export async function loadAccess(

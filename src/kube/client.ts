@@ -3,7 +3,6 @@ import type { IncomingMessage } from 'node:http';
 import { KubeError } from '../errors.ts';
 import { KnownVersions } from './known-versions.ts';
 import type { Kube, List, ListOptions, Name, Patch, Scope, Subresource, WatchEvent, WatchOptions } from './kube.ts';
-import { linesOf } from './lines.ts';
 import { pods, type Kind, type KubeObject } from './objects.ts';
 import { collectionPath, objectPath, selectorOf, type Query } from './paths.ts';
 import { Connection, type Call, type ConnectionOptions } from './request.ts';
@@ -287,3 +286,21 @@ async function* heard(chunks: AsyncIterable<Uint8Array>, tell: () => void): Asyn
     yield chunk;
   }
 }
+
+/** Decoded lines without newline and without empty lines. Chunks can end anywhere, also within a character. Text after the last newline is dropped. */
+export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  let begun: Uint8Array[] = [];
+  for await (const chunk of chunks) {
+    let from = 0;
+    // A newline byte is never part of another UTF-8 character.
+    for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, from)) {
+      const line = Buffer.concat([...begun, chunk.subarray(from, end)]).toString('utf8');
+      begun = [];
+      from = end + 1;
+      if (line.trim() !== '') yield line;
+    }
+    if (from < chunk.length) begun.push(chunk.subarray(from));
+  }
+}
+
+const newline = 0x0a;

@@ -1,17 +1,138 @@
-// All commands, in the order of the help.
-import type { Command } from './command.ts';
-import { givesWork } from './gives-work.ts';
-import { ctl } from './commands/ctl.ts';
-import { explainCommand } from './commands/explain.ts';
+// The commands. The list of all is at the end, and the longer ones have a file in commands/.
+import { text } from 'node:stream/consumers';
+import type { EtcdCluster, MemberStatus } from '../crd/etcdcluster.ts';
+import { apiVersion, etcdClusters } from '../crd/kinds.ts';
+import { labels, annotations } from '../crd/labels.ts';
+import { readDump } from '../explain/dump.ts';
+import { explainEdit } from '../explain/edit.ts';
+import type { KubeObject } from '../kube/objects.ts';
+import { clusterOf, inNamespaceOf, keyOf, clusterKind, commandFor, type Command, type Call } from './command.ts';
 import { hibernate, wake } from './commands/hibernate.ts';
 import { logs } from './commands/logs.ts';
-import { pause, resume } from './commands/pause.ts';
-import { planCommand } from './commands/plan.ts';
 import { reportCommand } from './commands/report.ts';
 import { restore } from './commands/restore.ts';
 import { status } from './commands/status.ts';
 import { restart, snapshot } from './commands/tasks.ts';
+import { Complaint, type Kubectl } from './kubectl.ts';
+import { askOperator, operatorsSeen } from './operator.ts';
+import { silence } from './screen.ts';
 
+/** etcdctl finds its certificates in the container of a member. */
+const ctl: Command = {
+  usage: 'NAME -- ARGUMENTS',
+  does: 'Runs etcdctl in a healthy member, with the right certificates',
+  words: [2, Infinity],
+  async run(call) {
+    const cluster = await clusterOf(call);
+    const member = bestMember(cluster, await podsOf(call, cluster));
+    if (!member.healthy) process.stderr.write(`No member is healthy. This runs in ${member.name}: ${member.message}\n`);
+    // etcdctl asks for passwords only on a terminal.
+    const terminal = process.stdin.isTTY && process.stdout.isTTY ? ['--tty'] : [];
+    const exec = ['exec', inNamespaceOf(cluster), '--stdin', ...terminal, member.name, '--container=etcd'];
+    return call.kubectl.attach([...exec, '--', 'etcdctl', ...call.words.slice(1)]);
+  },
+};
+
+/** The leader, because `move-leader` works only there. Without quorum, any member: `snapshot save` still works. */
+function bestMember(cluster: EtcdCluster, pods: readonly string[]): MemberStatus {
+  const running = (cluster.status?.members ?? []).filter(({ name }) => pods.includes(name));
+  const [best] = running.toSorted((a, b) => rankOf(a) - rankOf(b));
+  if (best === undefined) throw new Complaint(`No member of ${keyOf(cluster)} runs.`);
+  return best;
+}
+
+/** The names of the Pods that run. Without an operator, the status does not know them. */
+async function podsOf({ kubectl }: Call, cluster: EtcdCluster): Promise<readonly string[]> {
+  const selector = `--selector=${labels.cluster}=${cluster.metadata?.name ?? ''}`;
+  const running = ['--field-selector=status.phase=Running', '--output=name'];
+  const found = await kubectl.read(['get', 'pods', inNamespaceOf(cluster), selector, ...running]);
+  return found.split('\n').map((line) => line.replace('pod/', ''));
+}
+
+const rankOf = ({ leader, healthy, role }: MemberStatus): number =>
+  leader === true ? 0 : healthy && role === 'voter' ? 1 : 2;
+
+const explainCommand: Command = {
+  usage: 'NAME',
+  does: 'Shows what the operator sees, and what each rule says about that',
+  words: [1, 1],
+  run: async (call) => call.say(await askOperator(call.kubectl, '/explain', keyOf(await clusterOf(call)))),
+};
+
+/** Kubernetes checks the file, and the rules of the operator answer for the result. */
+const planCommand: Command = {
+  usage: 'FILE',
+  does: 'Shows what a changed EtcdCluster would do. Applies nothing',
+  words: [1, 1],
+  async run({ kubectl, words: [file = ''], say }) {
+    const input = file === '-' ? { input: await text(process.stdin) } : {};
+    const args = ['apply', '--dry-run=server', `--filename=${file}`];
+    const applied = await kubectl.json<KubeObject & { readonly items?: readonly KubeObject[] }>(args, {
+      ...input,
+      withoutObjects: true,
+    });
+    const clusters = (applied.items ?? [applied]).filter(isCluster);
+    if (clusters.length === 0) throw new Complaint(`${file} has no EtcdCluster.`);
+    for (const cluster of clusters) say(await explained(kubectl, cluster));
+  },
+};
+
+const isCluster = (object: KubeObject): object is EtcdCluster =>
+  object.apiVersion === apiVersion && object.kind === etcdClusters.kind;
+
+async function explained(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
+  const isNew = (cluster.status?.observedGeneration ?? -1) === -1;
+  if (isNew) return `${keyOf(cluster)}: a new cluster of size ${String(cluster.spec.size)}.\n`;
+  return explainEdit(readDump(await askOperator(kubectl, '/observed', keyOf(cluster))), cluster);
+}
+
+const pause: Command = {
+  usage: 'NAME',
+  does: 'Stops all changes and repairs by the operator. The members keep running',
+  words: [1, 1],
+  async run(call) {
+    const cluster = await annotate(call, `${annotations.paused}=true`);
+    call.say(
+      `${keyOf(cluster)} is paused. The operator repairs nothing until you run: ${commandFor(cluster, 'resume')}\n`,
+    );
+  },
+};
+
+const resume: Command = {
+  usage: 'NAME',
+  does: 'Ends a pause',
+  words: [1, 1],
+  async run(call) {
+    const cluster = await annotate(call, `${annotations.paused}-`);
+    if (!cluster.spec.paused) return call.say(`${keyOf(cluster)} is no longer paused.\n`);
+    call.say(`${keyOf(cluster)} is still paused by its spec. Set spec.paused to false.\n`);
+    return 1;
+  },
+};
+
+const annotate = ({ kubectl, words: [name = ''] }: Call, annotation: string): Promise<EtcdCluster> =>
+  kubectl.json(['annotate', '--overwrite', clusterKind, name, annotation]);
+
+/** A command that gives work to the operator says if no operator is there to do it. */
+const givesWork = (command: Command): Command => ({
+  ...command,
+  async run(call) {
+    const code = await command.run(call);
+    await sayIfNoOperator(call);
+    return code;
+  },
+});
+
+/** Says nothing if the user is not allowed to read Leases. */
+async function sayIfNoOperator({ kubectl, say }: Call): Promise<void> {
+  const operators = await operatorsSeen(kubectl, []);
+  if (operators === undefined) return;
+  const [operator = 'never'] = operators.values();
+  const silent = silence({ now: Date.now(), operator });
+  if (silent !== undefined) say(`Nothing happens until an operator runs: ${silent}\n`);
+}
+
+/** In the order of the help. */
 export const commands: Readonly<Partial<Record<string, Command>>> = {
   status,
   ctl,

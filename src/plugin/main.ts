@@ -1,7 +1,6 @@
 // The kubectl plugin `kubectl etcdc`.
-import { completions } from './complete.ts';
+import { completions, run } from './run.ts';
 import { Complaint, KubectlFailed } from './kubectl.ts';
-import { run } from './run.ts';
 
 const say = (text: string): void => void process.stdout.write(text);
 

@@ -1,6 +1,6 @@
 // Reads the command line, and runs the command.
 import { parseArgs, type ParseArgsOptionDescriptor } from 'node:util';
-import type { Command, Option } from './command.ts';
+import { clusterKind, type Command, type Option } from './command.ts';
 import { commands } from './commands.ts';
 import { Complaint, Kubectl } from './kubectl.ts';
 import { table } from '../values/table.ts';
@@ -72,3 +72,24 @@ const optionRow = ([name, { type, short, does }]: [string, Option]): string[] =>
   `  ${short === undefined ? '    ' : `-${short}, `}--${name}${type === 'string' ? '=…' : ''}`,
   does,
 ];
+
+/** Tells the shell to add no names of files. */
+const noFiles = ':4';
+
+/**
+ * Completion in the shell, by the convention of kubectl: the program `kubectl_complete-etcdc` prints a line for each word that can follow.
+ * `words`: what stands after `kubectl etcdc`. The last word is not complete.
+ */
+export async function completions(words: readonly string[]): Promise<readonly string[]> {
+  const [name = '', last] = words;
+  if (last === undefined) return [...Object.keys(commands).filter((command) => command.startsWith(name)), noFiles];
+  const { usage = '' } = commands[name] ?? {};
+  if (usage === 'FILE') return [];
+  if (words.length > 2 || !usage.includes('NAME')) return [noFiles];
+  const names = await new Kubectl([]).read(['get', clusterKind, '--output=name'], { quiet: true });
+  const clusters = names
+    .trim()
+    .split('\n')
+    .map((line) => line.replace(/^.*\//, ''));
+  return [...clusters.filter((cluster) => cluster.startsWith(last)), noFiles];
+}

@@ -1,8 +1,9 @@
 // Opens the store of a destination. The client of a store is loaded only where it is used: each costs 16 to 27 MB of memory.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Destination } from '../crd/destination.ts';
 import { Bug, StoreError } from '../errors.ts';
 import type { AzureKeys } from './azure.ts';
-import { readKey, readOptionalKey } from './credentials.ts';
 import { withStoreErrors, type Client } from './failures.ts';
 import type { ServiceAccount } from './gcs.ts';
 import type { S3Keys } from './s3.ts';
@@ -75,4 +76,21 @@ async function azureKeys(folder: string, secret: string): Promise<AzureKeys> {
     accountName: await readKey(folder, secret, 'accountName'),
     accountKey: await readKey(folder, secret, 'accountKey'),
   };
+}
+
+/** The value of a key of a Secret. People make Secrets from files, so a line break at the end does not count. Throws `Refused` if the key is absent. */
+async function readKey(folder: string, secret: string, key: string): Promise<string> {
+  const value = await readOptionalKey(folder, key);
+  if (value === undefined)
+    throw new StoreError('Refused', `The Secret ${secret} does not exist, or has no value for ${key}.`);
+  return value;
+}
+
+async function readOptionalKey(folder: string, key: string): Promise<string | undefined> {
+  const value = (await readFile(join(folder, key), 'utf8').catch(absent))?.trim();
+  return value === '' ? undefined : value;
+}
+
+function absent(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT') throw error;
 }

@@ -12,7 +12,7 @@ import { promisify } from 'node:util';
 import { zstdDecompressSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import { pack } from '../../src/agent/pack.ts';
+import { pack } from '../../src/agent/transfer.ts';
 import { binaries } from '../../tools/build/binaries.ts';
 import { databaseFile, piecesOf } from '../support/databases.ts';
 

@@ -5,7 +5,7 @@
  * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
  */
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { issuerAt } from '../../src/etcd/shown-certificate.ts';
+import { issuerAt } from '../../src/controllers/certificates/controller.ts';
 import type { Minor } from '../../src/etcd/versions.ts';
 import { issueAuthority } from '../../src/pki/issue.ts';
 import { hour, lifetime, SecuredMembers } from '../support/secured-members.ts';

@@ -1,6 +1,6 @@
 // Writes a write-ahead log as etcd does: frames with a length and padding, and a checksum over all records before.
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { addToChecksum } from '../../src/agent/castagnoli.ts';
+import { addToChecksum } from '../../src/agent/raft-log.ts';
 
 type Fields = Readonly<Record<number, number | bigint | Uint8Array>>;
 

@@ -1,6 +1,6 @@
 // Starts the controller of certificates. It issues and renews them also while a cluster is paused, hibernated, or has an invalid spec.
+import { connect } from 'node:tls';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
-import { issuerAt } from '../../etcd/shown-certificate.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
 import { portsOf } from '../passes.ts';
@@ -41,4 +41,24 @@ export function startCertificates(options: CertificateOptions): Controller {
     last: new Map(),
   });
   return loop;
+}
+
+const handshakeMs = 2_000;
+
+/**
+ * The name of the CA that issued the certificate that a member shows. A member reads its certificate again for each connection, so only a
+ * connection tells. Undefined if the member does not answer, or speaks no TLS at this port.
+ */
+export function issuerAt(host: string, port: number): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    // A member shows its certificate before it asks for ours. Nothing is sent, so nothing needs to be checked.
+    const socket = connect({ host, port, rejectUnauthorized: false, timeout: handshakeMs });
+    const end = (): void => {
+      resolve(socket.getPeerX509Certificate()?.issuer);
+      socket.destroy();
+    };
+    socket.once('secureConnect', end);
+    socket.once('timeout', end);
+    socket.on('error', end);
+  });
 }

@@ -13,7 +13,6 @@ import {
   isTrustedBy,
 } from '../../pki/certificate.ts';
 import { isOverdue } from '../../pki/renewal.ts';
-import { isRevocationList } from '../../pki/revocation-list.ts';
 import { decode, pairIn } from '../../pki/secret-data.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { joined } from './stored.ts';
@@ -109,4 +108,19 @@ async function listOf({ name, key }: Reference, read: Read): Promise<Given> {
   return (await isRevocationList(Buffer.from(revocationList, 'base64')))
     ? { revocationList, problems: [] }
     : { problems: [`Secret ${name} has no revocation list in ${key} that etcd can read (X.509 CRL, version 2).`] };
+}
+
+/**
+ * Whether every version of etcd can read the list, in its binary form. Otherwise etcd refuses all clients. etcd 3.6 and later need version 2 of
+ * the format, and `openssl ca` writes version 1 by default.
+ */
+async function isRevocationList(list: Buffer): Promise<boolean> {
+  // The library is large, so it is loaded at the first use.
+  const { X509Crl } = await import('../../pki/x509.ts');
+  try {
+    // The format counts from 0.
+    return Number(new X509Crl(list).version) === 1;
+  } catch {
+    return false;
+  }
 }

@@ -1,18 +1,16 @@
-// The plan for an operation. Each type has a file in types/, and this file has what all types share. Pure.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+// The plan for an operation: first what all types share, then the progress of each type. A new type gets a line in `operationTypes`, and its
+// function below. The work itself is a rule of the cluster, which sees that the operation exists. Pure.
+import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
 import type { OperationType } from '../../crd/etcdoperation.ts';
+import { natureOf } from '../../crd/reasons.ts';
+import { restoreReasons } from '../../crd/reasons/restore.ts';
+import { snapshotReasons } from '../../crd/reasons/snapshot.ts';
+import { whyNotRecovered } from '../../crd/recovery.ts';
 import { durationMs } from '../../values/duration.ts';
-import { milliseconds } from '../../values/time.ts';
+import { milliseconds, isMadeSince } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
-import type { OperationProgress } from './progress.ts';
-import { checkIntegrity } from './types/check-integrity.ts';
-import { defragment } from './types/defragment.ts';
-import { moveLeader } from './types/move-leader.ts';
-import { recoverQuorum } from './types/recover-quorum.ts';
-import { replaceMember } from './types/replace-member.ts';
-import { restart } from './types/restart.ts';
-import { restore } from './types/restore.ts';
-import { rotateCertificates } from './types/rotate-certificates.ts';
+import { inProgress, refused, withPlan, type OperationProgress } from './progress.ts';
+import { isFirstLook, whyNotNow, refusedAtFirstLook, replacedData, whyOtherCluster, whyPaused } from './refusals.ts';
 
 export type OperationPlan =
   | OperationProgress
@@ -21,20 +19,20 @@ export type OperationPlan =
   | { readonly kind: 'delete' };
 
 /** For an operation whose cluster exists. */
-export type Decide = (o: ObservedOperation, cluster: EtcdCluster) => OperationProgress;
+type Decide = (o: ObservedOperation, cluster: EtcdCluster) => OperationProgress;
 
-/** How each type reports its progress. The work itself is a rule of the cluster: see docs/architecture.md. */
-const types: Readonly<Record<OperationType, Decide>> = {
-  CheckIntegrity: checkIntegrity,
-  ReplaceMember: replaceMember,
-  Restart: restart,
-  Restore: restore,
-  RotateCertificates: rotateCertificates,
-  Defragment: defragment,
-  MoveLeader: moveLeader,
-  RecoverQuorum: recoverQuorum,
+/** How each type reports its progress. */
+const operationTypes: Readonly<Record<OperationType, Decide>> = {
+  CheckIntegrity: checkIntegrityProgress,
+  Defragment: defragmentProgress,
+  MoveLeader: moveLeaderProgress,
+  RecoverQuorum: recoverQuorumProgress,
+  ReplaceMember: replaceMemberProgress,
+  Restart: restartProgress,
+  Restore: restoreProgress,
+  RotateCertificates: rotateCertificatesProgress,
 };
-const known: Readonly<Partial<Record<string, Decide>>> = types;
+const known: Readonly<Partial<Record<string, Decide>>> = operationTypes;
 
 export function planOperation(o: ObservedOperation): OperationPlan {
   const { metadata, spec, status } = o.operation;
@@ -59,3 +57,233 @@ function afterwards({ operation: { spec }, now }: ObservedOperation, completedAt
 }
 
 const stalled = (reason: string, message: string): OperationProgress => ({ kind: 'stalled', reason, message });
+
+// CheckIntegrity. The controller of clusters compares the data in its next pass. The status of the cluster then has the result.
+
+function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+  const refusal = isFirstLook(o) ? whyNotNow(cluster) : undefined;
+  const words = 'The operator compares the data. This takes about 3 s for each GB.';
+  return finishedComparison(o, cluster) ?? refusal ?? inProgress('ComparingData', words);
+}
+
+function finishedComparison(
+  { operation: { metadata } }: ObservedOperation,
+  cluster: EtcdCluster,
+): OperationProgress | undefined {
+  const { comparedTime = '', members = [] } = cluster.status?.integrity ?? {};
+  const asked = milliseconds(metadata?.creationTimestamp ?? '');
+  if (!isMadeSince(milliseconds(comparedTime), asked)) return undefined;
+  return { kind: 'succeeded', reason: 'Succeeded', message: comparisonInWords(cluster, members) };
+}
+
+type Compared = readonly { readonly name: string; readonly hash: string }[];
+
+function comparisonInWords({ status }: EtcdCluster, compared: Compared): string {
+  const hashes = new Set(compared.map(({ hash }) => hash));
+  const found = hashes.size === 1 ? 'The data is the same' : 'The data differs';
+  const each = compared.map(({ name, hash }) => `${name} ${hash}`).join(', ');
+  const voters = (status?.members ?? []).filter(({ role }) => role === 'voter').map(({ name }) => name);
+  const missing = voters.filter((voter) => !compared.some(({ name }) => name === voter));
+  return `${found}: ${each}.${missing.length === 0 ? '' : ` Not compared: ${missing.join(', ')}.`}`;
+}
+
+// Defragment. The rules `defragmentation` and `space` do the work. They note on the PVC of each member when it was defragmented.
+
+function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+  const { member } = o.operation.spec;
+  const members = (cluster.status?.members ?? []).filter(
+    ({ name, role }) => role === 'voter' && [undefined, name].includes(member),
+  );
+  const refusal = refusedAtFirstLook(o, cluster);
+  if (refusal !== undefined) return refusal;
+  if (members.length === 0 && member !== undefined) return refused('MemberLeft', `${member} is no longer a voter`);
+  const done = members.filter((m) => isDefragmented(o, m));
+  const count = `${String(done.length)} of ${String(members.length)} members defragmented.`;
+  return done.length === members.length && !awaitsWrites(o, cluster)
+    ? { kind: 'succeeded', reason: 'Succeeded', message: count }
+    : withPlan(cluster, 'Defragmenting', count);
+}
+
+const isDefragmented = (
+  { operation: { metadata } }: ObservedOperation,
+  { healthy, defragmentedTime = '' }: MemberStatus,
+): boolean => healthy && milliseconds(defragmentedTime) >= milliseconds(metadata?.creationTimestamp ?? '');
+
+/** With `compact`, the operation is the whole cure of a full database. */
+const awaitsWrites = ({ operation: { spec } }: ObservedOperation, { status }: EtcdCluster): boolean =>
+  spec.compact === true && (status?.alarms ?? []).some((alarm) => alarm.startsWith('NOSPACE'));
+
+// MoveLeader. The rule `leadership` does the work.
+
+function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+  const { member = '' } = o.operation.spec;
+  const members = cluster.status?.members ?? [];
+  if (members.some(({ name, leader }) => name === member && leader === true))
+    return { kind: 'succeeded', reason: 'Succeeded', message: `${member} is the leader.` };
+  const refusal = refusedAtFirstLook(o, cluster) ?? refusedInTime(o, member);
+  return refusal ?? withPlan(cluster, 'MovingLeader', `${member} is not the leader yet.`);
+}
+
+/** A transfer takes milliseconds. It must not come as a surprise hours later. */
+function refusedInTime(
+  { now, operation: { status } }: ObservedOperation,
+  member: string,
+): OperationProgress | undefined {
+  const isLate = now - milliseconds(status?.startTime ?? '') >= longestMoveMs;
+  return isLate
+    ? refused('NotMoved', `${member} could not take over within a minute, because not all members were healthy`)
+    : undefined;
+}
+
+const longestMoveMs = 60_000;
+
+// RecoverQuorum. The rules of the cluster do the work. What cannot begin in the first pass is refused for good: otherwise a forgotten
+// operation would give members up at the next failure.
+
+function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+  const { metadata, spec } = o.operation;
+  const { recoveries = [] } = cluster.status ?? {};
+  const done = recoveries.find((each) => each.clusterID === spec.clusterID && each.operation === metadata?.name);
+  if (done === undefined) return whyOtherCluster(o, cluster) ?? beginRecovery(cluster, spec);
+  const { survivor = 'an old member', lastIndex } = done;
+  const index = lastIndex === undefined ? '' : ` up to log index ${String(lastIndex)}`;
+  return (
+    replacedData(cluster, `the data of ${survivor}${index}`, done) ??
+    withPlan(cluster, 'RecoveringQuorum', 'The cluster continues with the data that is left.')
+  );
+}
+
+function beginRecovery(cluster: EtcdCluster, asked: ObservedOperation['operation']['spec']): OperationProgress {
+  const why = whyNoRecovery(cluster, asked);
+  return why === undefined
+    ? inProgress('RecoveringQuorum', 'The operator is about to stop the members that are left.')
+    : refused('NotRecovered', why);
+}
+
+function whyNoRecovery(
+  { spec, status }: EtcdCluster,
+  asked: ObservedOperation['operation']['spec'],
+): string | undefined {
+  const { quorumLoss, restore } = status ?? {};
+  if (spec.storage.medium === 'Memory') return 'the data is in memory, and ends with the Pods';
+  if (restore !== undefined) return 'the cluster is being restored from a snapshot';
+  if (quorumLoss === undefined) return 'quorum is not lost';
+  const survivors = quorumLoss.survivors.map(({ name }) => name);
+  return whyNotRecovered({ ...quorumLoss, survivors }, asked);
+}
+
+// ReplaceMember. The rules `scale` and `departures` do the work. Complete when the member has left, and the cluster has all its voters.
+
+function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+  const { spec } = o.operation;
+  const { member = '' } = spec;
+  const refusal = isFirstLook(o) ? (whyOtherCluster(o, cluster) ?? whyNoReplacement(cluster, member)) : undefined;
+  if (refusal !== undefined) return refusal;
+  if (isVoter(cluster, member)) return withPlan(cluster, 'ReplacingMember', `${member} is still a member.`);
+  const { size = 0, readyMembers, wantedSize } = cluster.status ?? {};
+  if (readyMembers === wantedSize && size === wantedSize)
+    return { kind: 'succeeded', reason: 'Succeeded', message: `${member} has left, and a new member votes.` };
+  return withPlan(cluster, 'ReplacingMember', `${member} has left. The new member does not vote yet.`);
+}
+
+const isVoter = ({ status }: EtcdCluster, member: string): boolean =>
+  status?.members?.some(({ name, role }) => name === member && role === 'voter') === true;
+
+const whyNoReplacement = (cluster: EtcdCluster, member: string): OperationProgress | undefined =>
+  isVoter(cluster, member)
+    ? (whyPaused(cluster) ?? whyNotNow(cluster))
+    : refused('NoSuchMember', `the cluster has no voter ${member}`);
+
+// Restart. The rule `rollout` replaces the Pods. Complete when the Pod of each voter is younger than the operation, and ready.
+
+function restartProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+  const name = `EtcdCluster ${cluster.metadata?.name ?? ''}`;
+  if (cluster.metadata?.deletionTimestamp !== undefined)
+    return inProgress('ClusterDeleting', `${name} is being deleted.`);
+  if (cluster.spec.size === 0)
+    return inProgress('ClusterHibernated', `${name} has size 0. Members get new Pods when you set spec.size.`);
+  const voters = (cluster.status?.members ?? []).filter(({ role }) => role === 'voter');
+  return voters.length === 0
+    ? withPlan(cluster, 'Restarting', `${name} has no members yet.`)
+    : progressOfVoters(o, cluster, voters);
+}
+
+type Members = readonly { readonly name: string }[];
+
+function progressOfVoters(o: ObservedOperation, cluster: EtcdCluster, voters: Members): OperationProgress {
+  const { restarted, ready } = countPods(o, voters);
+  const count = `${String(restarted)} of ${String(voters.length)} members restarted.`;
+  const isDone = ready === voters.length && ready === cluster.status?.size;
+  return isDone ? { kind: 'succeeded', reason: 'Succeeded', message: count } : withPlan(cluster, 'Restarting', count);
+}
+
+function countPods({ operation, pods }: ObservedOperation, members: Members) {
+  const asked = milliseconds(operation.metadata?.creationTimestamp ?? '');
+  const found = members.flatMap(({ name }) => pods[name] ?? []);
+  const restarted = found.filter(({ deleting, createdAt }) => !deleting && isMadeSince(createdAt, asked));
+  return { restarted: restarted.length, ready: restarted.filter(({ ready }) => ready).length };
+}
+
+// Restore. The rule `restore-in-place` does the work. The operation names the etcd cluster that it replaces, so it never does this twice.
+
+function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
+  const { metadata, spec } = o.operation;
+  const { recoveries = [] } = cluster.status ?? {};
+  const done = recoveries.find((each) => each.clusterID === spec.clusterID && each.operation === metadata?.name);
+  if (done === undefined)
+    return whyNoRestore(o, cluster) ?? behindOtherRestore(cluster, metadata?.name) ?? restorePrepared(cluster);
+  return (
+    replacedData(cluster, 'the data of the snapshot', done) ??
+    withPlan(cluster, 'ReplacingData', 'The data of the snapshot replaces the old data.')
+  );
+}
+
+const whyNoRestore = (o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
+  whyOtherCluster(o, cluster) ??
+  (cluster.spec.storage.medium === 'Memory'
+    ? refused('StorageInMemory', 'a restore needs storage.medium Disk')
+    : undefined);
+
+/** The status of the cluster is then about another operation. When that one is complete, this one names an old cluster ID, and is refused. */
+function behindOtherRestore({ status }: EtcdCluster, name = ''): OperationProgress | undefined {
+  const other = status?.restore?.operation ?? name;
+  if (other === name) return undefined;
+  const message = `EtcdOperation ${other} restores its snapshot now, and this operation then changes nothing. To use this operation instead, delete ${other}.`;
+  return { kind: 'inProgress', reason: 'RestoringSnapshot', message };
+}
+
+/** Without the other troubles of the cluster: they are often why somebody restores a snapshot. */
+function restorePrepared({ spec, status }: EtcdCluster): OperationProgress {
+  const kept = 'The old members stay until the data of the snapshot is complete.';
+  if (spec.size === 0) return inProgress('ClusterHibernated', `${kept} The restore begins when you set spec.size.`);
+  const { plan } = status ?? {};
+  const own = [plan, ...(plan?.also ?? [])].find((each) => each !== undefined && isOfRestore(each.reason));
+  if (own === undefined) return inProgress('RestoringSnapshot', kept);
+  const message = [kept, own.message, own.action].filter((text) => text !== undefined).join(' ');
+  return { kind: natureOf(own.reason) === 'person' ? 'stalled' : 'inProgress', reason: own.reason, message };
+}
+
+const isOfRestore = (reason: string): boolean =>
+  reason === 'Paused' || reason in restoreReasons || reason in snapshotReasons;
+
+// RotateCertificates. The controller of certificates creates other CAs. Complete when members trust no CA that is older than the
+// operation: a certificate that somebody has copied then no longer works.
+
+function rotateCertificatesProgress(
+  { operation, trustingSince }: ObservedOperation,
+  cluster: EtcdCluster,
+): OperationProgress {
+  if (cluster.spec.tls === undefined && cluster.status?.tls === undefined) {
+    const name = cluster.metadata?.name ?? '';
+    return inProgress(
+      'WaitingForTLS',
+      `EtcdCluster ${name} has no certificates. Set spec.tls, or delete this operation.`,
+    );
+  }
+  const asked = milliseconds(operation.metadata?.creationTimestamp ?? '');
+  return trustingSince !== undefined && trustingSince >= asked
+    ? { kind: 'succeeded', reason: 'Succeeded', message: 'Members trust only the new CAs.' }
+    : withPlan(cluster, 'RotatingCertificates', twoRestarts);
+}
+
+const twoRestarts = 'Members restart twice: to trust the new CAs, and about half an hour later to forget the old ones.';

@@ -13,8 +13,7 @@ import type { PassSources } from '../passes.ts';
 import { agentSeen } from './assess/agent-seen.ts';
 import { programOf, type AgentSource } from '../agent-program.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
-import { isNewest } from './assess/newest.ts';
-import { deletesData, isOver } from './assess/state.ts';
+import { isNewest, deletesData, isOver } from './assess/state.ts';
 
 export interface SnapshotSources extends PassSources {
   readonly agents: AgentSource;

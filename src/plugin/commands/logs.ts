@@ -1,7 +1,6 @@
 // The logs of all members as one.
 import { labels } from '../../crd/labels.ts';
 import { clusterOf, inNamespaceOf, type Call, type Command } from '../command.ts';
-import { logEntry, type LogEntry } from '../log-entry.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 
 export const logs: Command = {
@@ -41,3 +40,32 @@ export const logsOf = (cluster: EtcdCluster, { follow, since, tail }: Call['opti
   ...(typeof since === 'string' ? [`--since=${since}`] : []),
   ...(follow === true ? ['--follow'] : []),
 ];
+
+/** A line of the log of a member, as people read it. */
+interface LogEntry {
+  /** RFC 3339. */
+  readonly at: string;
+  readonly text: string;
+}
+
+/** `line`: from `kubectl logs --prefix --timestamps`. */
+export function logEntry(line: string, leader: string | undefined): LogEntry {
+  const [, pod, at, said = ''] = /^\[pod\/([^/]+)\/[^\]]*\] (\S+) ?(.*)$/.exec(line) ?? [];
+  if (pod === undefined || at === undefined) return { at: '', text: line };
+  const time = at.replace(/^.*T([\d:]{8}).*$/, '$1');
+  return { at, text: `${time} ${pod}${pod === leader ? '*' : ' '} ${inWords(said)}` };
+}
+
+/** etcd 3.4 also writes lines that are not JSON. */
+function inWords(said: string): string {
+  if (!said.startsWith('{')) return said;
+  try {
+    const { level, ts: _, caller: _caller, logger: _logger, msg, ...more }: Record<string, unknown> = JSON.parse(said);
+    const details = Object.entries(more).map(([name, value]) => `${name}=${valueOf(value)}`);
+    return [String(level).padEnd(5), String(msg), ...details].join(' ').trimEnd();
+  } catch {
+    return said;
+  }
+}
+
+const valueOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));

@@ -1,6 +1,6 @@
 // Small pieces of a snapshot become larger ones, and no byte changes.
 import { expect, test } from '@jest/globals';
-import { joinPieces } from '../../../src/agent/join-pieces.ts';
+import { joinPieces } from '../../../src/agent/transfer.ts';
 
 async function joined(...sizes: readonly number[]): Promise<readonly Buffer[]> {
   async function* pieces(): AsyncGenerator<Buffer> {

@@ -3,8 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { addToChecksum } from '../../../src/agent/castagnoli.ts';
-import { commitAll, readLog } from '../../../src/agent/raft-log.ts';
+import { addToChecksum, commitAll, readLog } from '../../../src/agent/raft-log.ts';
 import { entry, numbersIn, ofMember, promotion, snapshot, state, walFile, type WalRecord } from '../../support/wal.ts';
 
 let folder: string;

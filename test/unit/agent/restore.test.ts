@@ -9,7 +9,7 @@ import { answerTo } from '../../../src/agent/failure.ts';
 import { DatabaseReader } from '../../../src/agent/database-reader.ts';
 import { fetchSnapshot, type FetchTools } from '../../../src/agent/fetch-snapshot.ts';
 import { finishRestore } from '../../../src/agent/finish-restore.ts';
-import { pack } from '../../../src/agent/pack.ts';
+import { pack } from '../../../src/agent/transfer.ts';
 import type { Answer, FetchTask, Manifest } from '../../../src/agent/task.ts';
 import { StoreError } from '../../../src/errors.ts';
 import { databaseFile, databaseOf, piecesOf } from '../../support/databases.ts';

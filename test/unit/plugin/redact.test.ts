@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
 import { readDump } from '../../../src/explain/dump.ts';
 import { explain } from '../../../src/explain/explain.ts';
-import { redacted } from '../../../src/plugin/redact.ts';
+import { redacted } from '../../../src/plugin/commands/report.ts';
 
 describe('removed', () => {
   test.each([

@@ -1,8 +1,7 @@
 // The command line: help that fits on a screen, and mistakes that end with a sentence.
 import { describe, expect, test } from '@jest/globals';
 import { commands } from '../../../src/plugin/commands.ts';
-import { completions } from '../../../src/plugin/complete.ts';
-import { run } from '../../../src/plugin/run.ts';
+import { completions, run } from '../../../src/plugin/run.ts';
 
 async function said(...args: readonly string[]): Promise<string> {
   const texts: string[] = [];

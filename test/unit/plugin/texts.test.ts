@@ -1,6 +1,6 @@
 // Small texts of the plugin: times, wrapped lines, and lines of logs.
 import { describe, expect, test } from '@jest/globals';
-import { logEntry } from '../../../src/plugin/log-entry.ts';
+import { logEntry } from '../../../src/plugin/commands/logs.ts';
 import { age, wrapped } from '../../../src/plugin/words.ts';
 
 test.each([

@@ -14,7 +14,6 @@ import { agentPod } from '../desired/agent-pod.ts';
 import { attempt, remove, waiting, working, type Work } from './attempt.ts';
 import type { MemberSeen, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
-import { isDisputed } from '../assess/disputed.ts';
 import { attemptOf, hasFinalizer, startedAt, storedAt } from '../assess/state.ts';
 import { uriOf } from '../assess/uri.ts';
 import { verifying } from './verifying.ts';
@@ -178,4 +177,13 @@ function complete(o: ObservedSnapshot, stored: Stored): SnapshotPlan {
     progress: { kind: 'succeeded', reason: 'SnapshotComplete', message, stored },
     steps: remove(o.agents),
   };
+}
+
+/** Nobody knows which data is right: the status says that data differs, and in the last comparison no majority had the same. */
+function isDisputed({ status }: EtcdCluster): boolean {
+  const { plan, integrity } = status ?? {};
+  const isReported = [plan, ...(plan?.also ?? [])].some((each) => each?.reason === 'Corrupt');
+  const hashes = (integrity?.members ?? []).map(({ hash }) => hash);
+  const isMajority = (hash: string): boolean => 2 * hashes.filter((each) => each === hash).length > hashes.length;
+  return isReported && hashes.length > 0 && !hashes.some(isMajority);
 }
