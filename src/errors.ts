@@ -79,7 +79,7 @@ export class Bug extends Error {
 
 /** What follows after a failed pass. */
 export type Disposition =
-  | 'observeAgain' // the decision was based on old data: look again now
+  | 'observeAgain' // the decision was based on old data: observe again now
   | 'retry' // a short problem: back off, and report nothing new
   | 'retrySlowly' // a lasting problem: Degraded, with the text of the server
   | 'bug'; // log the error with its stack, and back off

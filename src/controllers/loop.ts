@@ -1,7 +1,7 @@
-// The loop of every controller: watches ring a queue, and the queue makes passes, one at a time for each object.
+// The loop of every controller: watches fill a queue, and the queue makes passes, one at a time for each object.
 import type { BackOff } from '../kube/backoff.ts';
 import { monotonicClock } from '../kube/clock.ts';
-import { Doorbell, type Change, type Watched } from '../kube/doorbell.ts';
+import { Watcher, type Change, type Watched } from '../kube/watcher.ts';
 import type { EventRecorder } from '../kube/events.ts';
 import type { Kube, Scope } from '../kube/kube.ts';
 import type { Kind, KubeObject } from '../kube/objects.ts';
@@ -63,7 +63,7 @@ export interface Loop extends Controller {
 /** Longer than all deadlines of a pass together. */
 const stuckAfterMs = 120_000;
 
-/** Time between two looks at a namespace in which another operator works. */
+/** Time between two checks of a namespace in which another operator works. */
 const elsewhereMs = 15_000;
 
 /** Another process can have the Lease of the namespace. */
@@ -99,27 +99,27 @@ export function startLoop({ kube, worksIn, events, log, metrics }: ControllerOpt
         log.warn({ [subject]: key, err: failure.error, retryMs: failure.retryMs }, 'pass failed');
     },
   });
-  const doorbell = new Doorbell({
+  const watcher = new Watcher({
     kube,
     clock: monotonicClock,
     watches,
-    ring: onChange,
+    onChange,
     onGap,
     onError({ kind }, error) {
       if (isNews(kind, String(error))) log.info({ kind, ...whyFields(error) }, 'watch broke, trying again');
     },
   });
-  const watching = doorbell.run(stopping.signal);
+  const watching = watcher.run(stopping.signal);
   return {
-    ring: (key) => queue.ring(key),
+    ring: (key) => queue.enqueue(key),
     later: (key, ms) => queue.later(key, ms),
-    isWatching: () => doorbell.alive(),
+    isWatching: () => watcher.alive(),
     stuck() {
       const oldest = queue.oldestPass();
       if (oldest === undefined || oldest.ms < stuckAfterMs) return undefined;
       return `the pass over ${subject} ${oldest.key} has been running for ${String(Math.round(oldest.ms / 1000))} s`;
     },
-    denied: () => doorbell.denied(),
+    denied: () => watcher.denied(),
     async stop() {
       stopping.abort();
       await Promise.all([queue.stop(), watching]);

@@ -1,5 +1,5 @@
 // Writes the status of an object under the resourceVersion that was read. This protects two operators from each other: the one with the older
-// view gets a Conflict, and looks again.
+// view gets a Conflict, and observes again.
 import type { Kube } from '../kube/kube.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../kube/objects.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';

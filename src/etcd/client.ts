@@ -34,7 +34,7 @@ export interface Deadlines {
   readonly change: number;
   readonly hash: number;
   readonly compact: number;
-  /** For metrics that say only whether a member defragments: a member that hangs must not delay each look twice. */
+  /** For metrics that say only whether a member defragments: a member that hangs must not delay each observation twice. */
   readonly glance: number;
   /** After this time without any answer, a new connection replaces the old one. */
   readonly silence: number;

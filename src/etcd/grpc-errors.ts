@@ -15,7 +15,7 @@ export function etcdError(what: string, error: unknown): EtcdError {
   return new EtcdError(code, `${what}: ${words}`, { cause: error });
 }
 
-/** Removes times from a text: the same error must have the same text at every look. Node also gives advice that only helps its developers. */
+/** Removes times from a text: the same error must have the same text in every pass. Node also gives advice that only helps its developers. */
 const steady = (words: string): string =>
   words
     .replace(/; if the root CA is installed locally, .*$/s, '')

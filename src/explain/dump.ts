@@ -9,7 +9,7 @@ export interface Dump {
   readonly format: 1;
   /** Version of the operator that made the dump. */
   readonly operator: string;
-  /** RFC 3339: when the operator looked. */
+  /** RFC 3339: when the operator observed the cluster. */
   readonly at: string;
   readonly observed: Observed;
 }

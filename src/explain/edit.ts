@@ -28,7 +28,7 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
-/** The next look of the operator, if nothing else changes. */
+/** The next observation of the operator, if nothing else changes. */
 export const withEdit = (o: Observed, { metadata, spec }: EtcdCluster): Observed => ({
   ...o,
   members: o.members.map((m) => withConnections(o, m)),

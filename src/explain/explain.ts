@@ -87,7 +87,7 @@ const otherFacts = (o: Observed): string[] => [
     : []),
   ...o.foreign.map((m) => `Member that this operator did not create: ${listedWords(m)} at ${m.peerURLs.join(' ')}`),
   ...Object.entries(o.earlier?.since ?? {}).map(
-    ([streak, since]) => `Seen at every look for ${duration(o.now - since)}: ${streak}`,
+    ([what, since]) => `Seen at every look for ${duration(o.now - since)}: ${what}`,
   ),
   ...Object.entries(o.nodes).map(([name, node]) => `Node ${name}: ${nodeWords(node)}`),
   ...(o.restart === undefined

@@ -1,4 +1,4 @@
-// The work queue decides which key has its pass now. Each key has one pass at a time. A ring during a pass causes one more pass.
+// The work queue decides which key has its pass now. Each key has one pass at a time. A key that is enqueued during its pass gets one more pass.
 // The queue has only keys, and knows nothing about Kubernetes.
 import { backOffMs, type BackOff } from './backoff.ts';
 import type { Clock } from './clock.ts';
@@ -14,7 +14,7 @@ export interface PassReport {
 
 export interface QueueOptions {
   readonly clock: Clock;
-  /** One pass. If it throws, the key backs off. The pass asks for its next look with `later`. */
+  /** One pass. If it throws, the key backs off. The pass asks for its next pass with `later`. */
   readonly run: (key: string, signal: AbortSignal) => Promise<void>;
   /** Number of passes at the same time, for different keys. */
   readonly workers?: number;
@@ -27,12 +27,12 @@ export interface QueueOptions {
 
 const defaultBackOff: BackOff = { firstMs: 250, maxMs: 60_000 };
 
-/** A ring ends a back-off early. Failing passes of one key still have at least this distance. */
+/** `enqueue` ends a back-off early. Failing passes of one key still have at least this distance. */
 const rungRetryMs = 1_000;
 
 interface Entry {
   failures: number;
-  /** After a failure no pass starts before this time, not even after a ring. */
+  /** After a failure no pass starts before this time, not even after `enqueue`. */
   notBefore: number;
   /** When the next pass is due. */
   due: number | undefined;
@@ -57,7 +57,7 @@ export class Queue {
   }
 
   /** The object of this key has changed: a pass follows now, or after the running one. */
-  ring(key: string): void {
+  enqueue(key: string): void {
     this.later(key, 0);
   }
 

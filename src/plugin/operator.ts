@@ -62,7 +62,7 @@ export interface Sign {
 
 /** The leader renews its Lease every few seconds. Another replica takes over after 15 s, and clocks differ. */
 const leaderPatienceMs = 45_000;
-/** The Lease in a namespace is renewed with each look at a cluster. */
+/** The Lease in a namespace is renewed with each pass over a cluster. */
 const namespacePatienceMs = 120_000;
 
 /**

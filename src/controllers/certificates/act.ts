@@ -19,7 +19,7 @@ import { authorityIn, blocksIn, certificateFacts, type KeyPair } from '../../pki
 import { decode, encode, pairIn } from '../../pki/secret-data.ts';
 import { issueAuthority, issueLeaf, issueRevocationList } from '../../pki/issue.ts';
 import { rfc3339 } from '../../values/time.ts';
-import type { Look } from './observe.ts';
+import type { ObservedWithKeys } from './observe.ts';
 import { requests, wantedRequest } from './cert-manager.ts';
 import { besideLeaf, durationOf, type CertificateStep } from './plan.ts';
 import { dataOf, isOwnedBy, joined, metadataOf, ownerOf, refusalIn } from './stored.ts';
@@ -27,14 +27,16 @@ import type { Side, WantedLeaf } from './wanted.ts';
 
 type Do<K> = Extract<CertificateStep, { kind: K }>;
 
-type Execute = { readonly [K in CertificateStep['kind']]: (kube: Kube, look: Look, step: Do<K>) => Promise<unknown> };
+type Execute = {
+  readonly [K in CertificateStep['kind']]: (kube: Kube, seen: ObservedWithKeys, step: Do<K>) => Promise<unknown>;
+};
 
 const executions: Execute = {
   ChangeAuthority: changeAuthority,
-  KeepAuthority: (kube, look, { side }) => writeAuthority(kube, look, side, {}),
+  KeepAuthority: (kube, seen, { side }) => writeAuthority(kube, seen, side, {}),
   Issue: issue,
-  BringBack: (kube, look, { leaf }) => writeLeaf(kube, look, leaf, pairOf(look.stored.lost[leaf.name])),
-  WriteBundle: (kube, look, { leaf }) => writeLeaf(kube, look, leaf, {}),
+  BringBack: (kube, seen, { leaf }) => writeLeaf(kube, seen, leaf, pairOf(seen.stored.lost[leaf.name])),
+  WriteBundle: (kube, seen, { leaf }) => writeLeaf(kube, seen, leaf, {}),
   Publish: publish,
   Delete: remove,
   Copy: copy,
@@ -43,19 +45,23 @@ const executions: Execute = {
 
 export const executeCertificateStep = <K extends CertificateStep['kind']>(
   kube: Kube,
-  look: Look,
+  seen: ObservedWithKeys,
   step: Do<K>,
-): Promise<unknown> => executions[step.kind](kube, look, step);
+): Promise<unknown> => executions[step.kind](kube, seen, step);
 
-async function changeAuthority(kube: Kube, look: Look, { side, step }: Do<'ChangeAuthority'>): Promise<unknown> {
-  const secret = look.stored.authorities[side];
-  if (step === 'Prepare') return writeAuthority(kube, look, side, await prepared(look, side));
+async function changeAuthority(
+  kube: Kube,
+  seen: ObservedWithKeys,
+  { side, step }: Do<'ChangeAuthority'>,
+): Promise<unknown> {
+  const secret = seen.stored.authorities[side];
+  if (step === 'Prepare') return writeAuthority(kube, seen, side, await prepared(seen, side));
   if (secret === undefined) throw new Bug(`no Secret of the ${side} CA for the step ${step}`);
-  if (step === 'Forget') return writeAuthority(kube, look, side, { 'former.crt': '' });
-  return writeAuthority(kube, look, side, switched(secret), { [annotations.formerUntil]: formerUntil(look) });
+  if (step === 'Forget') return writeAuthority(kube, seen, side, { 'former.crt': '' });
+  return writeAuthority(kube, seen, side, switched(secret), { [annotations.formerUntil]: formerUntil(seen) });
 }
 
-async function prepared({ observed, stored }: Look, side: Side): Promise<Record<string, string>> {
+async function prepared({ observed, stored }: ObservedWithKeys, side: Side): Promise<Record<string, string>> {
   const { now, cluster, authorities } = observed;
   const { issuer, bundle, isChanged } = authorities[side];
   const theirs = isChanged === true ? pairIn(stored.authorities[side]?.data, 'tls') : undefined;
@@ -93,11 +99,11 @@ function switched(secret: Secret): Record<string, string> {
 }
 
 /** All certificates of the former CA have ended then. A person who asks for another CA does not want to wait for that. */
-const formerUntil = ({ observed }: Look): string =>
+const formerUntil = ({ observed }: ObservedWithKeys): string =>
   rfc3339(observed.now + (observed.rotationAskedAt === undefined ? durationOf(observed) : 0));
 
-async function issue(kube: Kube, look: Look, { leaf }: Do<'Issue'>): Promise<unknown> {
-  const { observed, stored } = look;
+async function issue(kube: Kube, seen: ObservedWithKeys, { leaf }: Do<'Issue'>): Promise<unknown> {
+  const { observed, stored } = seen;
   const secret = stored.authorities[leaf.side];
   const authority = pairIn(secret?.data, 'tls');
   if (authority === undefined) throw new Bug(`no CA for ${leaf.secret}`);
@@ -105,11 +111,11 @@ async function issue(kube: Kube, look: Look, { leaf }: Do<'Issue'>): Promise<unk
   const { commonName, names } = leaf;
   const lifetime = { startsAt: now - earlierMs, endsAt: now + durationOf(observed) };
   const pair = await issueLeaf(authority, { commonName, names, ...lifetime });
-  return writeLeaf(kube, look, leaf, { 'tls.crt': pair.certificate, 'tls.key': pair.key });
+  return writeLeaf(kube, seen, leaf, { 'tls.crt': pair.certificate, 'tls.key': pair.key });
 }
 
-function copy(kube: Kube, look: Look, { leaf }: Do<'Copy'>): Promise<unknown> {
-  return writeLeaf(kube, look, leaf, pairOf(look.stored.issued));
+function copy(kube: Kube, seen: ObservedWithKeys, { leaf }: Do<'Copy'>): Promise<unknown> {
+  return writeLeaf(kube, seen, leaf, pairOf(seen.stored.issued));
 }
 
 const pairOf = ({ data }: Partial<Secret> = {}): Record<string, string> => ({
@@ -117,12 +123,12 @@ const pairOf = ({ data }: Partial<Secret> = {}): Record<string, string> => ({
   'tls.key': decode(data, 'tls.key'),
 });
 
-function request(kube: Kube, look: Look, { leaf }: Do<'Request'>): Promise<unknown> {
-  const { cluster } = look.observed;
+function request(kube: Kube, seen: ObservedWithKeys, { leaf }: Do<'Request'>): Promise<unknown> {
+  const { cluster } = seen.observed;
   const spec = wantedRequest(cluster, leaf);
-  const found = look.stored.request;
+  const found = seen.stored.request;
   if (found !== undefined) return kube.patch(requests, at(found), { metadata: versionOf(found, {}), spec });
-  const metadata = ownedMetadata(look, tlsNames(cluster.metadata?.name ?? '').issued);
+  const metadata = ownedMetadata(seen, tlsNames(cluster.metadata?.name ?? '').issued);
   return kube.create(requests, {
     apiVersion: requests.apiVersion,
     kind: requests.kind,
@@ -134,22 +140,25 @@ function request(kube: Kube, look: Look, { leaf }: Do<'Request'>): Promise<unkno
 /** The CAs beside the certificate are for clients that check it. */
 async function writeLeaf(
   kube: Kube,
-  look: Look,
+  seen: ObservedWithKeys,
   leaf: WantedLeaf,
   pair: Readonly<Record<string, string>>,
 ): Promise<unknown> {
-  const owned = ownedMetadata(look, leaf.secret);
-  const written = { [annotations.writtenAt]: rfc3339(look.observed.now) };
+  const owned = ownedMetadata(seen, leaf.secret);
+  const written = { [annotations.writtenAt]: rfc3339(seen.observed.now) };
   const metadata = { ...owned, annotations: { ...owned.annotations, ...written } };
   const data = {
-    ...encode({ ...pair, 'ca.crt': besideLeaf(look.observed, leaf) }),
-    ...(await revocationList(look, leaf)),
+    ...encode({ ...pair, 'ca.crt': besideLeaf(seen.observed, leaf) }),
+    ...(await revocationList(seen, leaf)),
   };
-  return writeSecret(kube, look.stored.leaves[leaf.name], metadata, data);
+  return writeSecret(kube, seen.stored.leaves[leaf.name], metadata, data);
 }
 
 /** Members always have a list: without the file, etcd would refuse every client. */
-async function revocationList({ observed, stored }: Look, { name }: WantedLeaf): Promise<Record<string, string>> {
+async function revocationList(
+  { observed, stored }: ObservedWithKeys,
+  { name }: WantedLeaf,
+): Promise<Record<string, string>> {
   if (name !== 'server') return {};
   const known = observed.revocationList ?? observed.leaves.server?.revocationList;
   if (known !== undefined) return { 'ca.crl': known };
@@ -162,12 +171,12 @@ async function revocationList({ observed, stored }: Look, { name }: WantedLeaf):
 /** The EtcdCluster and each PVC own the CA. So Kubernetes deletes the CA after the last of them, and a cluster that adopts the PVCs finds it. */
 function writeAuthority(
   kube: Kube,
-  look: Look,
+  seen: ObservedWithKeys,
   side: Side,
   values: Readonly<Record<string, string>>,
   notes: Readonly<Record<string, string>> = {},
 ): Promise<unknown> {
-  const { observed, stored } = look;
+  const { observed, stored } = seen;
   const names = tlsNames(observed.cluster.metadata?.name ?? '');
   const found = stored.authorities[side];
   const before = found?.metadata?.ownerReferences ?? [];
@@ -187,9 +196,9 @@ function writeSecret(
   return kube.create(secrets, { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data });
 }
 
-function publish(kube: Kube, look: Look, { published, problems }: Do<'Publish'>): Promise<unknown> {
-  const { trust } = look.stored;
-  const owned = ownedMetadata(look, tlsNames(look.observed.cluster.metadata?.name ?? '').trust);
+function publish(kube: Kube, seen: ObservedWithKeys, { published, problems }: Do<'Publish'>): Promise<unknown> {
+  const { trust } = seen.stored;
+  const owned = ownedMetadata(seen, tlsNames(seen.observed.cluster.metadata?.name ?? '').trust);
   const { endsAt, trustingSince, users } = published;
   const notes = {
     ...(endsAt === undefined ? {} : { [annotations.certificatesEnd]: endsAt }),
@@ -228,13 +237,13 @@ export async function noteRefusal(
   });
 }
 
-async function remove(kube: Kube, { stored }: Look, { leaf }: Do<'Delete'>): Promise<unknown> {
+async function remove(kube: Kube, { stored }: ObservedWithKeys, { leaf }: Do<'Delete'>): Promise<unknown> {
   const found = stored.leaves[leaf.name];
   return found && kube.delete(secrets, at(found), found.metadata?.uid ?? '');
 }
 
 /** Kubernetes deletes the object together with the EtcdCluster. */
-function ownedMetadata({ observed: { cluster, owners } }: Look, name: string): ObjectMeta {
+function ownedMetadata({ observed: { cluster, owners } }: ObservedWithKeys, name: string): ObjectMeta {
   const [owner] = owners;
   return { ...metadataOf(cluster, name), ownerReferences: owner === undefined ? [] : [owner] };
 }

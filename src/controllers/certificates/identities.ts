@@ -10,7 +10,7 @@ import { decode } from '../../pki/secret-data.ts';
 const keptMs = 10_000;
 
 /**
- * The controller of certificates writes a deleted Secret again, but only at its next look, up to five minutes later. Until then, the last
+ * The controller of certificates writes a deleted Secret again, but only in its next pass, up to five minutes later. Until then, the last
  * certificate still works.
  */
 const lastMs = 3_600_000;

@@ -1,4 +1,4 @@
-// One look at the certificates of a cluster. The Secrets are read by their names, so the operator never lists Secrets of others.
+// One observation of the certificates of a cluster. The Secrets are read by their names, so the operator never lists Secrets of others.
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
@@ -60,13 +60,17 @@ export interface CertificateSources {
   readonly last: Map<string, Stored['leaves']>;
 }
 
-export interface Look {
+/** Only `observed` reaches the plan. The keys in `stored` are for the writes. */
+export interface ObservedWithKeys {
   readonly observed: ObservedCertificates;
   readonly stored: Stored;
 }
 
 /** Undefined if the cluster does not exist, is being deleted, or needs no certificates. */
-export async function observeCertificates(sources: CertificateSources, at: Required<Name>): Promise<Look | undefined> {
+export async function observeCertificates(
+  sources: CertificateSources,
+  at: Required<Name>,
+): Promise<ObservedWithKeys | undefined> {
   const { kube, now, domain } = sources;
   const cluster = await clusterWithTLS(kube, at);
   if (cluster === undefined) {
@@ -120,7 +124,7 @@ const seenOf = (cluster: EtcdCluster, leaves: Stored['leaves']): ObservedCertifi
     ),
   );
 
-/** Certificates of this cluster whose Secret was deleted since the last look. */
+/** Certificates of this cluster whose Secret was deleted since the last pass. */
 const lostOf = (cluster: EtcdCluster, last: Stored['leaves'] = {}, found: Stored['leaves']): Stored['leaves'] =>
   Object.fromEntries(
     Object.entries(last).filter(

@@ -1,4 +1,4 @@
-// One look at the certificates of a cluster: everything that a decision can use. Keys are not in it.
+// One observation of the certificates of a cluster: everything that a decision can use. Keys are not in it.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { Authority } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';

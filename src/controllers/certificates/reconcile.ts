@@ -10,7 +10,7 @@ import { configMaps } from '../../kube/objects.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { observeAgainMs, type PassPorts } from '../passes.ts';
 import { executeCertificateStep, noteRefusal } from './act.ts';
-import { observeCertificates, type Look, type CertificateSources } from './observe.ts';
+import { observeCertificates, type ObservedWithKeys, type CertificateSources } from './observe.ts';
 import type { ObservedCertificates } from './observed.ts';
 import { durationOf, planCertificates, readersReadyAt, type CertificateStep } from './plan.ts';
 import type { Side } from './wanted.ts';
@@ -27,15 +27,15 @@ const problemMs = 10_000;
 /** `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcileCertificates(ports: CertificatePorts, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
-  const look = await observeCertificates(ports.sources, { namespace, name }).catch((error: unknown) =>
+  const seen = await observeCertificates(ports.sources, { namespace, name }).catch((error: unknown) =>
     reportRefusal(ports, { namespace, name }, error),
   );
-  if (look === undefined) return;
+  if (seen === undefined) return;
   try {
-    if (await actOnCertificates(ports, look)) return ports.later(key, 0);
+    if (await actOnCertificates(ports, seen)) return ports.later(key, 0);
     // The ConfigMap for them belongs to others.
-    tellProblems(ports, look.observed);
-    ports.later(key, untilNextLook(look.observed));
+    tellProblems(ports, seen.observed);
+    ports.later(key, nextCertificatesPassMs(seen.observed));
   } catch (error) {
     if (disposition(error) !== 'observeAgain') return reportRefusal(ports, { namespace, name }, error);
     ports.later(key, observeAgainMs);
@@ -59,24 +59,24 @@ async function reportRefusal(
 
 const trustOf = ({ namespace, name }: Required<Name>): Name => ({ namespace, name: tlsNames(name).trust });
 
-function untilNextLook(o: ObservedCertificates): number {
+function nextCertificatesPassMs(o: ObservedCertificates): number {
   if (o.problems.length > 0) return problemMs;
   const usualMs = o.cluster.spec.tls?.client.revocationListSecret === undefined ? idleMs : listMs;
   return Math.min(usualMs, (readersReadyAt(o) ?? Infinity) - o.now);
 }
 
 /** Resolves to false if there was nothing to do. */
-async function actOnCertificates(ports: CertificatePorts, look: Look): Promise<boolean> {
+async function actOnCertificates(ports: CertificatePorts, seen: ObservedWithKeys): Promise<boolean> {
   const { kube, mayWrite, onNews } = ports;
-  const { cluster } = look.observed;
-  const steps = planCertificates(look.observed);
+  const { cluster } = seen.observed;
+  const steps = planCertificates(seen.observed);
   for (const step of steps) {
     mayWrite(cluster.metadata?.namespace ?? '');
-    await executeCertificateStep(kube, look, step);
-    const news = newsOf(look.observed, step);
+    await executeCertificateStep(kube, seen, step);
+    const news = newsOf(seen.observed, step);
     const reason = step.kind === 'Delete' ? 'CertificateDeleted' : 'CertificateIssued';
     if (news !== undefined) onNews(cluster, { type: 'Normal', reason, message: news });
-    if (step.kind === 'Publish') tellProblems(ports, look.observed);
+    if (step.kind === 'Publish') tellProblems(ports, seen.observed);
   }
   return steps.length > 0;
 }

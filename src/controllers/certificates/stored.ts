@@ -20,7 +20,7 @@ import type { LeafName, Side } from './wanted.ts';
 export interface Stored {
   readonly authorities: Readonly<Partial<Record<Side, Secret>>>;
   readonly leaves: Readonly<Partial<Record<LeafName, Secret>>>;
-  /** Deleted since the last look. */
+  /** Deleted since the last pass. */
   readonly lost: Readonly<Partial<Record<LeafName, Secret>>>;
   readonly trust?: ConfigMap;
   /** From another issuer than the operator. */

@@ -4,7 +4,7 @@ import { etcdClusters, etcdOperations, etcdSnapshotSchedules } from '../../crd/k
 import { labels } from '../../crd/labels.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
 import type { BackOff } from '../../kube/backoff.ts';
-import type { Watched } from '../../kube/doorbell.ts';
+import type { Watched } from '../../kube/watcher.ts';
 import { budgets, claims, configMaps, nodes, pods, services, type KubeObject } from '../../kube/objects.ts';
 import type { Settings } from '../../process/settings.ts';
 import type { AgentSource } from '../agent-program.ts';

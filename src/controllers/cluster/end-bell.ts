@@ -1,5 +1,5 @@
 // Finds the moment when a member begins to end, and the moment when its Pod no longer exists. In between, a Pod can change again and again.
-import type { Change } from '../../kube/doorbell.ts';
+import type { Change } from '../../kube/watcher.ts';
 import type { KubeObject, Pod } from '../../kube/objects.ts';
 import { memberOf } from './observe/join.ts';
 

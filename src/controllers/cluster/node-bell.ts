@@ -1,6 +1,6 @@
 // Finds the changes of Nodes that matter. Kubelets update their Nodes every few minutes, and only a few fields decide anything. So this
 // remembers only those fields.
-import type { Change } from '../../kube/doorbell.ts';
+import type { Change } from '../../kube/watcher.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
 
 /** Calls `ring` with the name of a node that is new or deleted, or whose change matters to a Pod there. */

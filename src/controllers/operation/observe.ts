@@ -1,4 +1,4 @@
-// One look at an operation: all reads of a pass. Pods come before the cluster, so that the status of the cluster is not older than the Pods.
+// One observation of an operation: all reads of a pass. Pods come before the cluster, so that the status of the cluster is not older than the Pods.
 import type { EtcdOperation } from '../../crd/etcdoperation.ts';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';

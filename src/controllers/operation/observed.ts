@@ -1,4 +1,4 @@
-// One look at an EtcdOperation and its cluster: everything that a decision can use.
+// One observation of an EtcdOperation and its cluster: everything that a decision can use.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/etcdoperation.ts';
 

@@ -10,7 +10,7 @@ import { durationMs } from '../../values/duration.ts';
 import { milliseconds, isMadeSince } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, refused, withPlan, type OperationProgress } from './progress.ts';
-import { isFirstLook, whyNotNow, refusedAtFirstLook, replacedData, whyOtherCluster, whyPaused } from './refusals.ts';
+import { isFirstPass, whyNotNow, refusedInFirstPass, replacedData, whyOtherCluster, whyPaused } from './refusals.ts';
 
 export type OperationPlan =
   | OperationProgress
@@ -61,7 +61,7 @@ const stalled = (reason: string, message: string): OperationProgress => ({ kind:
 // CheckIntegrity. The controller of clusters compares the data in its next pass. The status of the cluster then has the result.
 
 function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  const refusal = isFirstLook(o) ? whyNotNow(cluster) : undefined;
+  const refusal = isFirstPass(o) ? whyNotNow(cluster) : undefined;
   const words = 'The operator compares the data. This takes about 3 s for each GB.';
   return finishedComparison(o, cluster) ?? refusal ?? inProgress('ComparingData', words);
 }
@@ -94,7 +94,7 @@ function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   const members = (cluster.status?.members ?? []).filter(
     ({ name, role }) => role === 'voter' && [undefined, name].includes(member),
   );
-  const refusal = refusedAtFirstLook(o, cluster);
+  const refusal = refusedInFirstPass(o, cluster);
   if (refusal !== undefined) return refusal;
   if (members.length === 0 && member !== undefined) return refused('MemberLeft', `${member} is no longer a voter`);
   const done = members.filter((m) => isDefragmented(o, m));
@@ -120,7 +120,7 @@ function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   const members = cluster.status?.members ?? [];
   if (members.some(({ name, leader }) => name === member && leader === true))
     return { kind: 'succeeded', reason: 'Succeeded', message: `${member} is the leader.` };
-  const refusal = refusedAtFirstLook(o, cluster) ?? refusedInTime(o, member);
+  const refusal = refusedInFirstPass(o, cluster) ?? refusedInTime(o, member);
   return refusal ?? withPlan(cluster, 'MovingLeader', `${member} is not the leader yet.`);
 }
 
@@ -177,7 +177,7 @@ function whyNoRecovery(
 function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { spec } = o.operation;
   const { member = '' } = spec;
-  const refusal = isFirstLook(o) ? (whyOtherCluster(o, cluster) ?? whyNoReplacement(cluster, member)) : undefined;
+  const refusal = isFirstPass(o) ? (whyOtherCluster(o, cluster) ?? whyNoReplacement(cluster, member)) : undefined;
   if (refusal !== undefined) return refusal;
   if (isVoter(cluster, member)) return withPlan(cluster, 'ReplacingMember', `${member} is still a member.`);
   const { size = 0, readyMembers, wantedSize } = cluster.status ?? {};

@@ -1,11 +1,11 @@
-// Why a task on running members cannot begin. What cannot begin at the first look ends as refused, for good. Pure.
+// Why a task on running members cannot begin. What cannot begin in the first pass ends as refused, for good. Pure.
 import type { EtcdCluster, RecoveryStatus } from '../../crd/etcdcluster.ts';
 import { quorum } from '../../etcd/quorum.ts';
 import type { ObservedOperation } from './observed.ts';
 import { refused, type OperationProgress } from './progress.ts';
 
-/** Only this look can refuse a task. Afterwards, the controller of clusters works on it. */
-export const isFirstLook = ({ operation }: ObservedOperation): boolean => operation.status?.startTime === undefined;
+/** Only this pass can refuse a task. Afterwards, the controller of clusters works on it. */
+export const isFirstPass = ({ operation }: ObservedOperation): boolean => operation.status?.startTime === undefined;
 
 /** A task on the data of a cluster names its etcd cluster. */
 export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
@@ -14,7 +14,7 @@ export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): 
   if (clusterID === wanted) return undefined;
   if (recoveries.some((each) => each.clusterID === wanted))
     return refused('OtherCluster', `another operation has already replaced the etcd cluster ${wanted}`);
-  if (isFirstLook(o)) return refused('OtherCluster', `the cluster ID is ${clusterID}, and not ${wanted}`);
+  if (isFirstPass(o)) return refused('OtherCluster', `the cluster ID is ${clusterID}, and not ${wanted}`);
   const message = 'The EtcdCluster was deleted and created again before this operation was complete.';
   return { kind: 'refused', reason: 'OtherCluster', message };
 }
@@ -35,8 +35,8 @@ export function replacedData(
 }
 
 /** For a task that changes members. `spec.member` must be a healthy voter, if it is set. */
-export const refusedAtFirstLook = (o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
-  isFirstLook(o)
+export const refusedInFirstPass = (o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
+  isFirstPass(o)
     ? (whyPaused(cluster) ?? whyNotNow(cluster) ?? whyNotHealthy(cluster, o.operation.spec.member))
     : undefined;
 

@@ -1,4 +1,4 @@
-// One look at a schedule: all reads of a pass.
+// One observation of a schedule: all reads of a pass.
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';

@@ -1,4 +1,4 @@
-// One look at an EtcdSnapshotSchedule: everything that a decision can use.
+// One observation of an EtcdSnapshotSchedule: everything that a decision can use.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';

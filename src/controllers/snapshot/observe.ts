@@ -1,4 +1,4 @@
-// One look at a snapshot: all reads of a pass. A snapshot that is over needs only its own Pods.
+// One observation of a snapshot: all reads of a pass. A snapshot that is over needs only its own Pods.
 import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';

@@ -1,4 +1,4 @@
-// One look at an EtcdSnapshot: everything that a decision can use.
+// One observation of an EtcdSnapshot: everything that a decision can use.
 import type { Answer } from '../../agent/task.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';

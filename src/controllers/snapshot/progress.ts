@@ -36,6 +36,6 @@ export interface SnapshotPlan {
   /** Absent: the snapshot is over, and its status stays. */
   readonly progress?: SnapshotProgress;
   readonly steps: readonly SnapshotStep[];
-  /** When to look again, in milliseconds. Absent: after the next change. */
+  /** Milliseconds until the next pass. Absent: after the next change. */
   readonly againMs?: number;
 }

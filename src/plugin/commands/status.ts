@@ -15,13 +15,13 @@ export const status: Command = {
     watch: { type: 'boolean', short: 'w', does: 'follow the changes' },
     'all-namespaces': { type: 'boolean', short: 'A', does: 'the clusters of all namespaces' },
   },
-  run: (call) => (call.options['watch'] === true ? watch(call) : look(call).then(call.say)),
+  run: (call) => (call.options['watch'] === true ? watch(call) : statusText(call).then(call.say)),
 };
 
 /** `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */
 const paint: Paint = (colour, text) => styleText(colour, text, { stream: process.stdout });
 
-async function look(call: Call): Promise<string> {
+async function statusText(call: Call): Promise<string> {
   const scope = call.options['all-namespaces'] === true ? ['--all-namespaces'] : [];
   const [clusters, operators] = await Promise.all([clustersOf(call, scope), operatorsSeen(call.kubectl, scope)]);
   const [first, ...others] = clusters;
@@ -48,10 +48,10 @@ const clear = process.stdout.isTTY ? '\u{1b}[H\u{1b}[2J' : '\n';
 
 /** Until Ctrl-C. A Kubernetes that does not answer for a moment is no reason to stop. */
 async function watch(call: Call): Promise<never> {
-  call.say(await look(call));
+  call.say(await statusText(call));
   for (;;) {
     await pause(everyMs);
-    const text = await look(call).catch((error: unknown) => {
+    const text = await statusText(call).catch((error: unknown) => {
       if (error instanceof KubectlFailed) return undefined;
       throw error;
     });

@@ -50,12 +50,12 @@ afterEach(async () => {
 });
 
 describe('the queue', () => {
-  test('gives a key one pass at a time, and one more for all rings during it', async () => {
+  test('gives a key one pass at a time, and one more for all changes during it', async () => {
     const queue = start();
-    queue.ring('a');
+    queue.enqueue('a');
     await settle();
-    queue.ring('a');
-    queue.ring('a');
+    queue.enqueue('a');
+    queue.enqueue('a');
     await settle();
     expect(keys()).toEqual(['a']);
     passes[0]?.end();
@@ -68,7 +68,7 @@ describe('the queue', () => {
 
   test('runs no more passes than it has workers, and the others in the order they became due', async () => {
     const queue = start({ workers: 2 });
-    for (const key of ['a', 'b', 'c', 'd']) queue.ring(key);
+    for (const key of ['a', 'b', 'c', 'd']) queue.enqueue(key);
     await settle();
     expect(keys()).toEqual(['a', 'b']);
     expect(queue.depth()).toBe(2);
@@ -91,7 +91,7 @@ describe('the queue', () => {
 
   test('looks later from inside a pass', async () => {
     const queue = start();
-    queue.ring('a');
+    queue.enqueue('a');
     await settle();
     queue.later('a', 300);
     passes[0]?.end();
@@ -102,25 +102,25 @@ describe('the queue', () => {
   });
 
   test('backs off twice as long after each failure, up to a minute', async () => {
-    start(failing).ring('a');
+    start(failing).enqueue('a');
     await clock.advance(200_000);
     expect(times()).toEqual([0, 250, 750, 1750, 3750, 7750, 15750, 31750, 63750, 123750, 183750]);
     expect(reports[0]?.failure).toMatchObject({ retryMs: 250, failures: 1 });
   });
 
   test('jitters the back-off', async () => {
-    start({ ...failing, random: () => 0 }).ring('a');
+    start({ ...failing, random: () => 0 }).enqueue('a');
     await clock.advance(1_000);
     expect(times()).toEqual([0, 125, 375, 875]);
   });
 
   test('a success ends the back-off', async () => {
     const queue = start();
-    queue.ring('a');
+    queue.enqueue('a');
     await settle();
     passes[0]?.fail();
     await clock.advance(250);
-    queue.ring('a');
+    queue.enqueue('a');
     passes[1]?.end();
     await settle();
     expect(times()).toEqual([0, 250, 250]);
@@ -129,27 +129,27 @@ describe('the queue', () => {
     expect(times()).toEqual([0, 250, 250, 500]);
   });
 
-  test('a ring shortens a long back-off but does not make it a hot loop', async () => {
+  test('a change shortens a long back-off but does not make it a hot loop', async () => {
     const queue = start(failing);
-    queue.ring('a');
+    queue.enqueue('a');
     await clock.advance(63_750);
     passes.length = 0;
     await clock.advance(5_000);
-    queue.ring('a');
+    queue.enqueue('a');
     await settle();
     expect(times()).toEqual([68_750]);
     for (let n = 0; n < 100; n += 1) {
       await clock.advance(100);
-      queue.ring('a');
+      queue.enqueue('a');
     }
     expect(passes.length).toBeLessThanOrEqual(11);
   });
 
-  test('a ring during a failing pass does not skip the back-off', async () => {
+  test('a change during a failing pass does not skip the back-off', async () => {
     const queue = start();
-    queue.ring('a');
+    queue.enqueue('a');
     await settle();
-    queue.ring('a');
+    queue.enqueue('a');
     passes[0]?.fail();
     await settle();
     expect(times()).toEqual([0]);
@@ -158,18 +158,18 @@ describe('the queue', () => {
   });
 
   test('an error may back off in its own way', async () => {
-    start({ ...failing, backOff: () => ({ firstMs: 5_000, maxMs: 5_000 }) }).ring('a');
+    start({ ...failing, backOff: () => ({ firstMs: 5_000, maxMs: 5_000 }) }).enqueue('a');
     await clock.advance(10_000);
     expect(times()).toEqual([0, 5_000, 10_000]);
   });
 
   test('one failing key does not hold up another', async () => {
     const queue = start({ workers: 1 });
-    queue.ring('a');
+    queue.enqueue('a');
     await settle();
     passes[0]?.fail();
     await settle();
-    queue.ring('b');
+    queue.enqueue('b');
     await settle();
     expect(keys()).toEqual(['a', 'b']);
   });
@@ -177,10 +177,10 @@ describe('the queue', () => {
   test('tells how long a pass waited and ran, and which runs longest', async () => {
     const queue = start({ workers: 1 });
     expect(queue.oldestPass()).toBeUndefined();
-    queue.ring('a');
+    queue.enqueue('a');
     await settle();
     await clock.advance(100);
-    queue.ring('b');
+    queue.enqueue('b');
     await clock.advance(400);
     expect(queue.oldestPass()).toEqual({ key: 'a', ms: 500 });
     passes[0]?.end();
@@ -196,14 +196,14 @@ describe('the queue', () => {
 
   test('stops: running passes are told and finish, no other begins, no timer is left', async () => {
     const queue = start({ workers: 1 });
-    queue.ring('a');
-    queue.ring('b');
+    queue.enqueue('a');
+    queue.enqueue('b');
     queue.later('c', 100);
     await settle();
     let stopped = false;
     const stopping = queue.stop().then(() => (stopped = true));
-    queue.ring('a');
-    queue.ring('d');
+    queue.enqueue('a');
+    queue.enqueue('d');
     await settle();
     expect(passes[0]?.signal.aborted).toBe(true);
     expect(stopped).toBe(false);

@@ -23,7 +23,7 @@ export const storedAt = ({ metadata, status }: EtcdSnapshot): EtcdSnapshotStatus
 export const placeOf = ({ status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
   status?.location ?? status?.incompleteLocation;
 
-/** The spec has changed since the last look. */
+/** The spec has changed since the last pass. */
 export const isEdited = ({ metadata, status }: EtcdSnapshot): boolean =>
   metadata?.generation !== undefined && metadata.generation !== status?.observedGeneration;
 

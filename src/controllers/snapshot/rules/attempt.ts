@@ -138,7 +138,7 @@ const nextAt = ({ attempt: number, time }: Failure): number =>
   milliseconds(time) + Math.min(longestPauseMs, firstPauseMs * 2 ** (number - 1));
 
 /** No watch reports that somebody has corrected the EtcdCluster. */
-const lookMs = 30_000;
+const longestWaitMs = 30_000;
 
 function failed({ now }: ObservedSnapshot, failure: Failure, steps: readonly SnapshotStep[]): SnapshotPlan {
   const reason = knownReason(failure.reason);
@@ -149,7 +149,7 @@ function failed({ now }: ObservedSnapshot, failure: Failure, steps: readonly Sna
     message: `Attempt ${String(failure.attempt)} failed: ${failure.message} The next attempt is at ${rfc3339(again)}.`,
     failure,
   };
-  return { progress, steps, againMs: Math.min(Math.max(again - now, 0), lookMs) };
+  return { progress, steps, againMs: Math.min(Math.max(again - now, 0), longestWaitMs) };
 }
 
 /** The agent has the version of this operator, except during an upgrade. */

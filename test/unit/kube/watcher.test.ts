@@ -1,7 +1,7 @@
-// The doorbell on the fake apiserver and a clock that stands still.
+// The watcher on the fake apiserver and a clock that stands still.
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
-import { Doorbell } from '../../../src/kube/doorbell.ts';
+import { Watcher } from '../../../src/kube/watcher.ts';
 import { configMaps, pods } from '../../../src/kube/objects.ts';
 import { FakeClock, settle } from '../../support/fake-clock.ts';
 import { FakeKube } from '../../support/fake-kube.ts';
@@ -21,32 +21,32 @@ async function start(kinds: readonly (typeof pods | typeof configMaps)[] = [conf
   const kube = new FakeKube();
   const told: string[] = [];
   await kube.asOther().create(configMaps, { metadata: { namespace, name: 'there' } });
-  const doorbell = new Doorbell({
+  const watcher = new Watcher({
     kube,
     clock,
     watches: kinds.map((kind) => ({ kind, scope: { namespace } })),
-    ring: (kind, object) => told.push(`${kind.kind} ${object.metadata?.name}`),
+    onChange: (kind, object) => told.push(`${kind.kind} ${object.metadata?.name}`),
     onGap: (kind) => told.push(`gap ${kind.kind}`),
     onError: (_, error) => told.push(error instanceof KubeError ? error.code : 'another error'),
     random: () => 1,
   });
-  running = doorbell.run(stop.signal);
+  running = watcher.run(stop.signal);
   await settle();
   const make = (name: string) => kube.asOther().create(configMaps, { metadata: { namespace, name } });
-  return { clock, kube, told, doorbell, make };
+  return { clock, kube, told, watcher, make };
 }
 
 const broken = new KubeError('Unavailable', 'broken');
 
-describe('the doorbell', () => {
-  test('rings for what exists and for each change', async () => {
+describe('the watcher', () => {
+  test('tells of what exists and for each change', async () => {
     const { told, make } = await start();
     await make('new');
     await settle();
     expect(told).toEqual(['ConfigMap there', 'ConfigMap new']);
   });
 
-  test('does not ring for a Pod that is deleted within milliseconds, but for its deletion', async () => {
+  test('does not tell of a Pod that is deleted within milliseconds, but of its deletion', async () => {
     const { kube, told } = await start([pods]);
     const others = kube.asOther();
     const ending = { namespace, deletionGracePeriodSeconds: 0 };
@@ -77,7 +77,7 @@ describe('the doorbell', () => {
     expect(kube.calls.watch).toBe(2);
   });
 
-  test('a watch that breaks is tried again after a while, rings for what it missed and tells of the gap', async () => {
+  test('a watch that breaks is tried again after a while, and tells of what it missed and of the gap', async () => {
     const { clock, kube, told, make } = await start();
     kube.endWatches(broken);
     await settle();
@@ -139,29 +139,29 @@ describe('the doorbell', () => {
   });
 
   test('is alive only while every watch is open and was heard in the last 90 s', async () => {
-    const { clock, kube, doorbell } = await start([configMaps, pods]);
-    expect(doorbell.alive()).toBe(true);
+    const { clock, kube, watcher } = await start([configMaps, pods]);
+    expect(watcher.alive()).toBe(true);
     await clock.advance(90_000);
-    expect(doorbell.alive()).toBe(true);
+    expect(watcher.alive()).toBe(true);
     await clock.advance(1);
-    expect(doorbell.alive()).toBe(false);
-    expect(doorbell.lastHeard(configMaps)).toBe(clock.now() - 90_001);
+    expect(watcher.alive()).toBe(false);
+    expect(watcher.lastHeard(configMaps)).toBe(clock.now() - 90_001);
     kube.bookmark();
     await settle();
-    expect(doorbell.alive()).toBe(true);
+    expect(watcher.alive()).toBe(true);
     kube.fail({ verb: 'watch', kind: 'Pod', error: broken });
     kube.endWatches();
     await settle();
-    expect(doorbell.alive()).toBe(false);
+    expect(watcher.alive()).toBe(false);
     await clock.advance(500);
-    expect(doorbell.alive()).toBe(true);
+    expect(watcher.alive()).toBe(true);
   });
 
   test('is not alive before its watches are open', () => {
     const watches = [{ kind: pods, scope: {} }];
-    const none = { kube: new FakeKube(), clock: new FakeClock(), watches, ring() {}, onGap() {} };
-    expect(new Doorbell(none).alive()).toBe(false);
-    expect(new Doorbell(none).lastHeard(pods)).toBeUndefined();
+    const none = { kube: new FakeKube(), clock: new FakeClock(), watches, onChange() {}, onGap() {} };
+    expect(new Watcher(none).alive()).toBe(false);
+    expect(new Watcher(none).lastHeard(pods)).toBeUndefined();
   });
 
   test('stops on its signal, also between two tries', async () => {

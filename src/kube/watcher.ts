@@ -1,4 +1,4 @@
-// Keeps watches open, and rings when an object changes. The bell keeps no objects: its listener reads them.
+// Keeps watches open, and tells when an object changes. The watcher keeps no objects: its listener reads them.
 // Silence means "no change" only while all watches are open and had recent news: see alive().
 import { KubeError } from '../errors.ts';
 import { backOffMs, type BackOff } from './backoff.ts';
@@ -15,12 +15,12 @@ export interface Watched {
 
 export type Change = 'ADDED' | 'MODIFIED' | 'DELETED';
 
-export interface DoorbellOptions {
+export interface WatcherOptions {
   readonly kube: Kube;
   readonly clock: Clock;
   readonly watches: readonly Watched[];
   /** An object of this kind was added, changed or deleted. */
-  readonly ring: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
+  readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
   /** A broken watch is open again. Changes of this kind were possibly missed. */
   readonly onGap: (kind: Kind<KubeObject>) => void;
   /** A watch broke, and will be opened again. For an optional watch that is forbidden, called once until it is allowed. */
@@ -48,11 +48,11 @@ interface Watch extends Watched {
   denied: string | undefined;
 }
 
-export class Doorbell {
-  readonly #options: DoorbellOptions;
+export class Watcher {
+  readonly #options: WatcherOptions;
   readonly #watches: readonly Watch[];
 
-  constructor(options: DoorbellOptions) {
+  constructor(options: WatcherOptions) {
     this.#options = options;
     this.#watches = options.watches.map((watched) => ({
       ...watched,
@@ -70,7 +70,7 @@ export class Doorbell {
     await Promise.all(this.#watches.map((watch) => this.#keep(watch, signal)));
   }
 
-  /** True if all watches are open and had news in the last 90 s. A change would have rung by now. */
+  /** True if all watches are open and had news in the last 90 s. A change would have arrived by now. */
   alive(): boolean {
     const since = this.#options.clock.now() - aliveForMs;
     return this.#watches.every(
@@ -139,7 +139,7 @@ export class Doorbell {
     watch.failures = 0;
     watch.resourceVersion = event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata?.resourceVersion;
     if (event.type === 'BOOKMARK' || isLastChange(event)) return;
-    this.#options.ring(watch.kind, event.object, event.type);
+    this.#options.onChange(watch.kind, event.object, event.type);
   }
 }
 
