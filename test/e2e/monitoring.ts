@@ -1,7 +1,6 @@
 // Prometheus scrapes the operator and a cluster with TLS: each query of the dashboards has an answer, no alert fires, and one does when a
 // member is down.
 import { dashboards } from '../../tools/monitoring/files.ts';
-import { queriesOf } from '../../tools/monitoring/panels.ts';
 import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
 import { etcdSnapshotSchedules } from '../support/e2e/kinds.ts';
 import { memberPods, stopMember } from '../support/e2e/members.ts';
@@ -59,15 +58,23 @@ async function scheduleSnapshots({ api, namespace }: Trial): Promise<void> {
   await api.create(etcdSnapshotSchedules, object);
 }
 
+interface Dashboard {
+  readonly panels: readonly { readonly title: string; readonly targets: readonly { readonly expr: string }[] }[];
+  readonly annotations: { readonly list: readonly { readonly name: string; readonly expr: string }[] };
+}
+
 /** Of all panels and annotations, as Grafana would send them for this cluster. */
 function queries({ namespace }: Trial): readonly (readonly [string, string])[] {
   const variables = { $namespace: namespace, $name: 'etcd', $__rate_interval: '30s' };
   const filled = (expr: string): string =>
     Object.entries(variables).reduce((text, [variable, value]) => text.replaceAll(variable, value), expr);
-  return dashboards.flatMap(({ panels, annotations }) => [
-    ...panels.flatMap((panel) => queriesOf(panel).map(({ expr }) => [panel.title, filled(expr)] as const)),
-    ...annotations.map(({ name, query }) => [name, filled(query.expr)] as const),
-  ]);
+  return dashboards.flatMap(({ json }) => {
+    const { panels, annotations }: Dashboard = JSON.parse(json);
+    return [
+      ...panels.flatMap(({ title, targets }) => targets.map(({ expr }) => [title, filled(expr)] as const)),
+      ...annotations.list.map(({ name, expr }) => [name, filled(expr)] as const),
+    ];
+  });
 }
 
 /** The name of each alert, and its cluster. */

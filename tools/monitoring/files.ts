@@ -1,22 +1,24 @@
 // All generated files for monitoring, by path from the top of the checkout. The chart has copies, because Helm reads only its own folder.
-import { dashboardJson } from './dashboard.ts';
-import { fleet } from './fleet.ts';
-import { oneCluster } from './cluster.ts';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkout } from '../build/catalog.mjs';
 import { alertsPage, prometheusRule, rulesFile } from './rules.ts';
 import { scrapeFile } from './scrape.ts';
 
-export const dashboards = [fleet, oneCluster];
-
 const manifests = 'manifests/monitoring';
 const chart = 'charts/etcd-operator/files';
+
+/** The JSON in manifests/monitoring is the source: change a dashboard there. */
+export const dashboards = ['etcd-fleet.json', 'etcd-cluster.json'].map((file) => ({
+  file,
+  json: readFileSync(join(checkout, manifests, file), 'utf8'),
+}));
 
 export const monitoringFiles = (): readonly (readonly [string, string])[] => [
   [`${manifests}/prometheusrule.yaml`, prometheusRule()],
   [`${manifests}/rules.yaml`, rulesFile()],
   [`${chart}/rules.yaml`, rulesFile()],
   [`${manifests}/scrape.yaml`, scrapeFile()],
-  ...dashboards.flatMap((dashboard): [string, string][] =>
-    [manifests, chart].map((folder) => [`${folder}/${dashboard.uid}.json`, dashboardJson(dashboard)]),
-  ),
+  ...dashboards.map(({ file, json }) => [`${chart}/${file}`, json] as const),
   ['docs/alerts.md', alertsPage()],
 ];
