@@ -1,6 +1,5 @@
 // The program behind `npm run demo`.
-import { demo } from '../demo/demo.ts';
-import { parseDemoOptions, type DemoOptions } from '../demo/options.ts';
+import { demo, parseDemoOptions, type DemoOptions } from '../demo/demo.ts';
 import { Screen } from '../demo/screen.ts';
 
 // After Ctrl-C what was waited for in the background must not keep us.

@@ -3,24 +3,26 @@
 import { join } from 'node:path';
 import { getCluster, settled } from '../../test/support/e2e/etcdcluster.ts';
 import { pods } from '../../test/support/e2e/kinds.ts';
-import { isReady } from '../../test/support/e2e/members.ts';
+import { isReady, memberPods } from '../../test/support/e2e/members.ts';
 import type { Trial } from '../../test/support/e2e/scenario.ts';
 import { until } from '../../test/support/e2e/wait.ts';
-import { startWriter, type Writer } from '../../test/support/e2e/writer.ts';
+import { startWriter, type Progress, type Writer } from '../../test/support/e2e/writer.ts';
 import { checkout } from '../build/catalog.mjs';
 import type { Screen } from './screen.ts';
-import { figures, showFigures, tellVerdict } from './writing.ts';
+import { repeated } from './story.ts';
 
-export const cluster = 'etcd';
+const cluster = 'etcd';
 const sample = 'manifests/samples/cluster.yaml';
 
 export async function playActs(trial: Trial, screen: Screen): Promise<void> {
   await createThree(trial, screen);
   const writer = await write(trial, screen);
-  {
-    await using _ = showFigures(writer, screen);
+  try {
+    await using _ = repeated(async () => screen.live(`writer   ${figures(await writer.progress())}`));
     await growToFive(trial, writer, screen);
     await killLeader(trial, writer, screen);
+  } finally {
+    screen.live('');
   }
   await prove(trial, writer, screen);
 }
@@ -69,8 +71,25 @@ async function killLeader(trial: Trial, writer: Writer, screen: Screen): Promise
 async function prove(trial: Trial, writer: Writer, screen: Screen): Promise<void> {
   screen.chapter('The writing ends. Is every acknowledged write on every member?');
   const verdict = await writer.verify(5);
-  await tellVerdict(trial, cluster, verdict, screen);
+  const found = await memberPods(trial, cluster);
+  for (const { endpoint, keys = 0, revision = 0 } of verdict.members) {
+    const pod = found.find(({ status }) => endpoint === `http://${status?.podIP}:2379`);
+    const what = `${keys.toLocaleString('en')} keys at revision ${revision.toLocaleString('en')}`;
+    screen.done(`${pod?.metadata.name ?? endpoint} has all of them: ${what}`);
+  }
+  const { acknowledged, maybe, longestGap, members } = verdict;
+  screen.done(
+    `No acknowledged write is lost: ${acknowledged.toLocaleString('en')} were acknowledged and are on each of ${members.length} members.`,
+  );
+  screen.line(
+    `${maybe} ${maybe === 1 ? 'write' : 'writes'} got no answer and may have happened (on all members, or on none).`,
+  );
+  screen.line(`The longest time without an acknowledged write was ${longestGap.ms} ms.`);
   await trial.api.delete(pods, { namespace: trial.namespace, name: `${cluster}-writer` });
+}
+
+function figures({ acknowledged, maybe, longestGap }: Progress): string {
+  return `${acknowledged.toLocaleString('en')} writes acknowledged, ${maybe} maybe, longest gap ${longestGap.ms} ms`;
 }
 
 /** `really` is what is run where the user would type less. */

@@ -1,86 +1,87 @@
-// The demo from the first line to the last: the ground, a namespace, the acts with their story, and everything away again. Its exit code
-// is 0 only when no acknowledged write was lost.
+// The demo from the first line to the last: a cluster with the operator, a namespace, the acts with their story, and what to try next.
 import { randomBytes } from 'node:crypto';
-import { styleText } from 'node:util';
+import { parseArgs } from 'node:util';
 import { ApiError } from '../../test/support/e2e/api.ts';
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
 import { makeNamespace, removeNamespace } from '../../test/support/e2e/namespace.ts';
-import { operatorNamespace } from '../../test/support/e2e/operator.ts';
-import { weightiest } from '../../test/support/e2e/runner.ts';
 import type { Trial } from '../../test/support/e2e/scenario.ts';
-import type { EtcdBuild } from '../build/catalog.mjs';
 import { defaultName } from '../cluster/names.ts';
+import { existingImages, existingOptions, type Images } from '../existing-images.ts';
 import { existingGround, localGround, type OwnedGround } from '../ground.ts';
 import { playActs } from './acts.ts';
-import { goOn, tryNext } from './farewell.ts';
-import { readable } from './log.ts';
-import { narrate } from './narrator.ts';
-import type { DemoOptions } from './options.ts';
 import { record } from './record.ts';
 import type { Screen } from './screen.ts';
+import { narrate } from './story.ts';
 
-/** Who keeps the cluster can upgrade it, as the README shows. */
-const upgrade: readonly EtcdBuild[] = ['etcd-3.7'];
+export interface DemoOptions {
+  /** Leave everything running at the end. */
+  readonly keep: boolean;
+  /** Make the recording of the README instead of the show. */
+  readonly record?: boolean | undefined;
+  /** Given: the cluster of the KUBECONFIG at hand, with images that it can pull. */
+  readonly existing?: Images | undefined;
+}
 
+/** Throws with a sentence for what it does not understand. */
+export function parseDemoOptions(args: readonly string[]): DemoOptions {
+  const options = { keep: { type: 'boolean' }, record: { type: 'boolean' }, ...existingOptions } as const;
+  const { values } = parseArgs({ args: [...args], options });
+  return { keep: values.keep ?? false, record: values.record, existing: existingImages(values) };
+}
+
+/** Resolves to the exit code, which is 0 only if no acknowledged write was lost. */
 export async function demo(options: DemoOptions, screen: Screen): Promise<number> {
   const interrupted = whenInterrupted();
   const startedAt = performance.now();
   try {
-    const code = await onGround(options, screen, interrupted);
-    if (code === 0 && !options.keep) screen.plain(`\n${tryNext}`);
+    await onGround(options, screen, interrupted);
+    if (!options.keep) screen.plain(tryNext);
     screen.plain(`\nThe demo took ${Math.round((performance.now() - startedAt) / 1000)} s.`);
-    return code;
+    return 0;
   } catch (error) {
     if (error instanceof Interrupted) return 130;
-    screen.failed(`The demo could not start: ${wordsOf(error)}`);
+    screen.failed(`The demo has failed: ${error instanceof Error ? error.message : String(error)}`);
     return 1;
   }
 }
 
-async function onGround(options: DemoOptions, screen: Screen, interrupted: Promise<never>): Promise<number> {
-  const { existing, keep } = options;
-  const report = (line: string) => screen.line(line);
-  screen.chapter(
-    existing
-      ? 'The operator, installed into the cluster of the current KUBECONFIG'
-      : 'Three nodes of Kubernetes on this machine, and the operator',
-  );
-  const making = existing
-    ? existingGround(existing, report, keep)
-    : localGround({ name: keep ? defaultName : `demo-${process.pid}`, report, keep, etcd: keep ? upgrade : [] });
-  await using ground = await Promise.race([making, interrupted]);
+async function onGround(options: DemoOptions, screen: Screen, interrupted: Promise<never>): Promise<void> {
+  await using ground = await Promise.race([groundFor(options, screen), interrupted]);
   screen.done(`The operator runs, two replicas, after ${screen.seconds().toFixed(1)} s.`);
-  const code = await inNamespace(ground, options, screen, interrupted);
-  if (!keep) screen.plain(`\n${styleText('dim', 'Removing what was made …')}`);
-  return code;
-}
-
-async function inNamespace(
-  ground: OwnedGround,
-  options: DemoOptions,
-  screen: Screen,
-  interrupted: Promise<never>,
-): Promise<number> {
-  const checks: (() => Promise<void>)[] = [];
   const namespace = await newNamespace(ground);
-  const trial: Trial = { ...ground, namespace, tell: () => undefined, atEnd: (check) => checks.unshift(check) };
-  const errors: unknown[] = [];
-  {
+  // The last act checks all writes itself, so no check is left for the end.
+  const trial: Trial = { ...ground, namespace, tell: () => undefined, atEnd: () => undefined };
+  try {
     await using _ = narrate(trial, screen);
-    await Promise.race([showOf(options)(trial, screen), interrupted]).catch((error: unknown) => errors.push(error));
-    if (errors[0] instanceof Interrupted) screen.plain('\nInterrupted.');
-    else for (const check of checks) await check().catch((error: unknown) => errors.push(error));
+    await Promise.race([(options.record === true ? record : playActs)(trial, screen), interrupted]);
+  } catch (error) {
+    if (error instanceof Interrupted) screen.plain('\nInterrupted.');
+    else screen.plain(`\nObjects and logs of the failure are in ${await saveDiagnostics(trial, 'demo', error)}`);
+    throw error;
+  } finally {
+    screen.plain(
+      options.keep ? goOn(namespace, ground.kubeconfig, ground.local?.kubectlPath) : '\nRemoving what was made …',
+    );
+    // The local cluster goes with everything in it.
+    if (!options.keep && ground.local === undefined) await removeNamespace(ground.api, namespace);
   }
-  if (errors.length > 0 && !(errors[0] instanceof Interrupted)) await tellFailure(trial, weightiest(errors), screen);
-  if (options.keep)
-    screen.plain(`\n${goOn({ namespace, kubeconfig: ground.kubeconfig, kubectl: ground.local?.kubectlPath })}`);
-  // The local cluster goes with everything in it.
-  else if (ground.local === undefined) await removeNamespace(ground.api, namespace);
-  if (errors[0] instanceof Interrupted) throw errors[0];
-  return errors.length === 0 ? 0 : 1;
 }
 
-const showOf = (options: DemoOptions) => (options.record === true ? record : playActs);
+function groundFor({ existing, keep }: DemoOptions, screen: Screen): Promise<OwnedGround> {
+  const report = (line: string) => screen.line(line);
+  if (existing !== undefined) {
+    screen.chapter('The operator, installed into the cluster of the current KUBECONFIG');
+    return existingGround(existing, report, keep);
+  }
+  screen.chapter('Three nodes of Kubernetes on this machine, and the operator');
+  // Who keeps the cluster can upgrade its etcd.
+  return localGround({
+    name: keep ? defaultName : `demo-${process.pid}`,
+    report,
+    keep,
+    etcd: keep ? ['etcd-3.7'] : [],
+  });
+}
 
 /** An earlier demo that was kept, or something of somebody's, may have the plain name. */
 async function newNamespace({ api }: OwnedGround): Promise<string> {
@@ -93,18 +94,6 @@ async function newNamespace({ api }: OwnedGround): Promise<string> {
       return another;
     },
   );
-}
-
-/** Of both replicas. */
-const logs = ['logs', '--selector=app.kubernetes.io/name=etcd-operator', '--tail=15'];
-
-async function tellFailure(trial: Trial, error: unknown, screen: Screen): Promise<void> {
-  screen.failed(`The demo has failed: ${wordsOf(error)}`);
-  const log = await trial.kubectl([...logs, '--namespace', operatorNamespace]).catch(String);
-  const lines = log.trimEnd().split('\n').map(readable).sort().slice(-15);
-  screen.plain("\n   The last lines of the operator's log:");
-  for (const line of lines) screen.line(`  ${line}`);
-  screen.plain(`\n   Everything that is known of it is in ${await saveDiagnostics(trial, 'demo', error)}`);
 }
 
 class Interrupted extends Error {
@@ -120,6 +109,27 @@ function whenInterrupted(): Promise<never> {
   return interrupted;
 }
 
-function wordsOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+const tryNext = `
+Everything that the demo made is removed again. Try next:
+  npm run demo -- --keep  # the same, left running, with commands to go on
+  npm run cluster -- up   # a local Kubernetes alone; its --help goes on from there
+  npm test                # what has to hold, proven`;
+
+/** Commands for what was left running. `kubectl` is that of the local cluster: the user of another cluster has one. */
+export function goOn(namespace: string, kubeconfig: string, kubectl: string | undefined): string {
+  const ofOthers = `kubectl delete namespace ${namespace}
+  kubectl delete -k manifests    # the operator, and with its kinds every EtcdCluster that is left`;
+  return `
+It goes on running. To look around:
+  export KUBECONFIG=${kubeconfig}${kubectl === undefined ? '' : `\n  alias kubectl=${kubectl}`}
+
+  kubectl -n ${namespace} get etcdclusters.etcdoperator.dev -w                   # one line for each change
+  kubectl -n ${namespace} describe etcdclusters.etcdoperator.dev etcd            # plan, history, members, Events
+  kubectl -n ${namespace} scale etcdclusters.etcdoperator.dev etcd --replicas=7  # grow on
+  kubectl -n ${namespace} delete pod -l etcdoperator.dev/cluster=etcd            # all Pods at once: a cold start
+  kubectl -n ${namespace} exec svc/etcd-client -- etcdctl member list -w table   # etcd's own view
+  kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator -f  # one line for each decision
+
+To end it:
+  ${kubectl === undefined ? ofOthers : 'npm run cluster -- down'}`;
 }

@@ -1,19 +1,25 @@
 // The terminal as the demo uses it: chapters, lines with the seconds since their chapter began, and one line at the bottom that lives.
 // Colours, wrapping and the living line only where a person looks on; in a file each line is whole.
 import { styleText } from 'node:util';
-import type { StoryLine, Tone } from './story.ts';
 
 type Style = Parameters<typeof styleText>[0];
 
-const tones: Readonly<Record<Tone, Style>> = {
+const tones = {
   Act: 'cyan',
   Wait: 'yellow',
   Stalled: ['red', 'bold'],
   Settled: ['green', 'bold'],
   Leader: 'magenta',
-  Event: 'blue',
-  Warning: 'red',
-};
+} satisfies Readonly<Record<string, Style>>;
+
+export interface StoryLine {
+  readonly tone: keyof typeof tones;
+  /** Healthy members of those wanted, such as 3/5. */
+  readonly members: string;
+  /** One word. */
+  readonly subject: string;
+  readonly words: string;
+}
 
 /** Where the words of a story line begin: after the time, the members and the subject. */
 const subjectAt = 18;
@@ -51,8 +57,8 @@ export class Screen {
     this.#write(this.#wrap(`   ${words}`, 3));
   }
 
-  story({ tone, members, subject, words }: StoryLine, seconds = this.seconds()): void {
-    const start = `${seconds.toFixed(1).padStart(8)} s  ${members.padStart(4)}  `.padEnd(subjectAt);
+  story({ tone, members, subject, words }: StoryLine): void {
+    const start = `${this.seconds().toFixed(1).padStart(8)} s  ${members.padStart(4)}  `.padEnd(subjectAt);
     const label = subject.padEnd(wordsAt - subjectAt - 1);
     const wrapped = this.#wrap(`${start}${label} ${words}`, wordsAt);
     // Styled after wrapping, so that what colours add is not counted.
@@ -70,10 +76,6 @@ export class Screen {
 
   plain(words: string): void {
     this.#write(words);
-  }
-
-  get isWatched(): boolean {
-    return this.#out.isTTY;
   }
 
   /** The line at the bottom, replaced in place; empty words take it away. */

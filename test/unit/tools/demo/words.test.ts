@@ -1,7 +1,6 @@
 // What the demo says at its end, how lines are wrapped, and which options it takes.
 import { describe, expect, test } from '@jest/globals';
-import { goOn, tryNext } from '../../../../tools/demo/farewell.ts';
-import { parseDemoOptions } from '../../../../tools/demo/options.ts';
+import { goOn, parseDemoOptions } from '../../../../tools/demo/demo.ts';
 import { wrap } from '../../../../tools/demo/screen.ts';
 
 describe('lines', () => {
@@ -17,10 +16,8 @@ describe('lines', () => {
 });
 
 describe('the end of the demo', () => {
-  const kept = { namespace: 'demo', kubeconfig: '/k' };
-
   test('says how to go on with the local cluster and how to end it', () => {
-    const words = goOn({ ...kept, kubectl: '/bin/kubectl' });
+    const words = goOn('demo', '/k', '/bin/kubectl');
     expect(words).toContain('export KUBECONFIG=/k');
     expect(words).toContain('alias kubectl=/bin/kubectl');
     expect(words).toContain('kubectl -n demo get etcdclusters.etcdoperator.dev -w');
@@ -28,14 +25,14 @@ describe('the end of the demo', () => {
   });
 
   test('says how to leave a cluster that is not ours as it was', () => {
-    const words = goOn(kept);
+    const words = goOn('demo', '/k', undefined);
     expect(words).not.toContain('npm run cluster');
     expect(words).toContain('kubectl delete namespace demo');
     expect(words).toContain('kubectl delete -k manifests');
   });
 
   test('fits into a terminal of 120 columns', () => {
-    const lines = [goOn(kept), tryNext].join('\n').split('\n');
+    const lines = goOn('demo', '/k', undefined).split('\n');
     expect(Math.max(...lines.map((line) => line.length))).toBeLessThanOrEqual(120);
   });
 });
