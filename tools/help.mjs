@@ -241,14 +241,15 @@ Examples
     summary: 'the documents as a website, with a search',
     text: `Usage: npm run docs [-- --out FOLDER]
 
-Writes the documents as HTML files. To read them, open index.html in a browser. The website needs no
-server, and the search works without one, too. The command fails if a link leads to no file.
+Writes the documents as HTML files, with VitePress. To read them, open index.html in a browser. The
+search needs a web server, which can have the folder below any path. The command fails if a link
+leads to no file.
 
 Options
   --out FOLDER        default: dist/docs
 
 Needs
-  Node 24 with npm.
+  Node 24 with npm. The first run installs VitePress in ~/.cache/etcd-operator.
 
 Examples
   npm run docs

@@ -1,16 +1,11 @@
 // The program behind `npm run docs`.
-import { mkdir, writeFile } from 'node:fs/promises';
-import { dirname, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { siteFiles } from '../site/site.ts';
+import { buildSite } from '../site/site.ts';
 
 // A relative path means where the user is: npm itself starts commands in the checkout.
 const folder = resolve(process.env['INIT_CWD'] ?? '.', understood(process.argv.slice(2)));
-for (const [path, content] of await siteFiles()) {
-  const file = join(folder, path);
-  await mkdir(dirname(file), { recursive: true });
-  await writeFile(file, content);
-}
+await buildSite(folder);
 console.log(`${folder}/index.html`);
 
 function understood(args: readonly string[]): string {

@@ -1,8 +1,7 @@
 // The commands and examples in the documents, and which test runs each of them.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { lexer, type Tokens } from 'marked';
-import { everyToken } from '../../../tools/site/markdown.ts';
+import { lexer, walkTokens, type Token, type Tokens } from 'marked';
 
 /** Between two fences. */
 export interface Block {
@@ -25,8 +24,15 @@ export const pages: readonly string[] = [
     .map((file) => join('docs', file)),
 ];
 
+/** Also the tokens inside of others, in their order in the page. */
+export function tokensOf(page: string): readonly Token[] {
+  const found: Token[] = [];
+  void walkTokens(lexer(readFileSync(page, 'utf8')), (token) => void found.push(token));
+  return found;
+}
+
 export const blocksOf = (page: string): readonly Block[] =>
-  everyToken(lexer(readFileSync(page, 'utf8')))
+  tokensOf(page)
     .filter((token): token is Tokens.Code => token.type === 'code')
     .map(({ lang = '', text }) => ({ page, language: lang, text }));
 

@@ -1,81 +1,51 @@
-// The website of `npm run docs`: its links lead somewhere, the menu has each page, and the search finds what people look for.
-import { globSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { dirname } from 'node:path/posix';
-import { beforeAll, describe, expect, test } from '@jest/globals';
-import { find, type Entry } from '../../../tools/site/find.ts';
-import { render } from '../../../tools/site/markdown.ts';
-import { siteFiles } from '../../../tools/site/site.ts';
+// The links of the documents lead somewhere, and the website gets each page.
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { anchorOf } from '../../../tools/site/anchor.mjs';
+import { sources } from '../../../tools/site/site.ts';
+import { pages, tokensOf } from '../../support/documents/commands.ts';
 
-let files: Awaited<ReturnType<typeof siteFiles>>;
-beforeAll(async () => {
-  files = await siteFiles();
-});
+/** Links and pictures within the checkout, with the file and the anchor that they lead to. */
+const linksOf = (page: string) =>
+  tokensOf(page)
+    .flatMap((token) => (token.type === 'link' || token.type === 'image' ? [String(token['href'])] : []))
+    .filter((link) => !/^(https?|mailto):/.test(link))
+    .map((link) => {
+      const [path = '', anchor = ''] = link.split('#');
+      return { target: path === '' ? page : join(dirname(page), path), anchor };
+    });
 
-const pageOf = (file: string): string => String(files.get(file) ?? '');
+const anchorsOf = (page: string): readonly string[] =>
+  tokensOf(page).flatMap((token) => (token.type === 'heading' ? [anchorOf(String(token['text']))] : []));
 
-/** Links and pictures within the website, with the file and the anchor that they lead to. */
-const linksOf = (file: string) =>
-  [...pageOf(file).matchAll(/ (?:href|src)="(?!https?:)([^"#]*)#?([^"]*)"/g)].map(([, path = '', anchor = '']) => ({
-    target: path === '' ? file : join(dirname(file), path),
-    anchor,
-  }));
-
-test('each link leads to a page, and to a heading there', () => {
-  const pages = [...files.keys()].filter((file) => file.endsWith('.html'));
-  const broken = pages.flatMap((page) =>
+test('each link leads to a file, and to a heading there', () => {
+  const all = [...pages, 'CHANGELOG.md', 'SECURITY.md'];
+  const headings = new Set(all.flatMap((page) => anchorsOf(page).map((anchor) => `${page}#${anchor}`)));
+  const broken = all.flatMap((page) =>
     linksOf(page)
-      .filter(
-        ({ target, anchor }) => !files.has(target) || (anchor !== '' && !pageOf(target).includes(` id="${anchor}"`)),
-      )
+      .filter(({ target, anchor }) => (anchor === '' ? !existsSync(target) : !headings.has(`${target}#${anchor}`)))
       .map(({ target, anchor }) => `${page}: ${target}#${anchor}`),
   );
   expect(broken).toEqual([]);
-  expect(linksOf('docs/troubleshooting.html')).toContainEqual({ target: 'docs/reasons.html', anchor: 'nospace' });
+  expect(linksOf('docs/alerts.md')).toContainEqual({ target: 'docs/reasons.md', anchor: 'corrupt' });
 });
 
-test('a picture stays as it is', () => {
-  expect(files.get('docs/etcd-fleet.png')).toEqual(readFileSync('docs/etcd-fleet.png'));
+test('docs/README.md, and so the menu, has each page of docs/', () => {
+  const listed = ['docs/README.md', ...linksOf('docs/README.md').map(({ target }) => target)];
+  expect(pages.filter((page) => dirname(page) === 'docs' && !listed.includes(page))).toEqual([]);
 });
 
-test('the menu has each page of docs/', () => {
-  const pages = globSync('docs/**/*.md').filter((page) => dirname(page) === 'docs' && !page.endsWith('README.md'));
-  const inMenu = linksOf('docs/index.html').map(({ target }) => target);
-  expect(pages.filter((page) => !inMenu.includes(page.replace('.md', '.html')))).toEqual([]);
-});
-
-test('headings have the anchors of GitHub', () => {
-  const { sections } = render('# A `b`, c\n\ntext\n\n## Same\n\n[link](x)\n\n## Same\n', (target) => target);
-  expect(sections).toEqual([
-    { heading: 'A b , c', anchor: 'a-b-c', text: 'text' },
-    { heading: 'Same', anchor: 'same', text: 'link' },
-    { heading: 'Same', anchor: 'same-1', text: '' },
-  ]);
-});
-
-describe('the search', () => {
-  const search = (question: string): readonly string[] => {
-    const [, index = '[]'] = /^globalThis\.searchIndex = (.*);\n$/.exec(pageOf('search-index.js')) ?? [];
-    const entries: readonly Entry[] = JSON.parse(index);
-    return find(entries, question).map(({ url }) => url);
-  };
-
-  test.each([
-    ['QuorumLost', 'docs/reasons.html#quorumlost'],
-    ['drain node', 'docs/tasks.html#drain-a-node'],
-    ['upgrade etcd', 'docs/tasks.html#upgrade-etcd'],
-    ['no space left on device', 'docs/storage.html#a-volume-is-full'],
-  ])('%s', (question, url) => {
-    expect(search(question).slice(0, 3)).toContain(url);
+describe('the website', () => {
+  test('gets each page, and pictures as they are', () => {
+    const files = sources();
+    expect(pages.filter((page) => !files.has(page.replace('README', 'index')))).toEqual([]);
+    expect(files.get('docs/etcd-fleet.png')).toEqual(readFileSync('docs/etcd-fleet.png'));
   });
 
-  test('finds pages for users before long lists and old decisions', () => {
-    expect(search('restore backup').slice(0, 3)).toContain('docs/restore.html#after-a-disaster');
-    expect(search('quorum lost')[0]).toBe('docs/lost-quorum.html#a-lost-quorum');
-  });
-
-  test('does not need a word that no page has', () => {
-    expect(search('drain xyzzy')).toEqual(search('drain'));
-    expect([search(' '), search('xyzzy')]).toEqual([[], []]);
+  test('gets a page for a file outside of docs/, and links to it', () => {
+    const [files, sample] = [sources(), 'manifests/samples/networkpolicy.yaml'];
+    expect(files.get('docs/alerts.md')).toContain(`](./../${sample}.md)`);
+    expect(files.get(`${sample}.md`)).toContain(readFileSync(sample, 'utf8'));
   });
 });

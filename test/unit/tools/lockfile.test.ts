@@ -7,8 +7,8 @@ interface Lockfile {
   readonly packages: Readonly<Record<string, { readonly optionalDependencies?: Readonly<Record<string, string>> }>>;
 }
 
-test('the lockfile holds every optional package', () => {
-  const { packages }: Lockfile = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+test.each(['package-lock.json', 'tools/site/package-lock.json'])('%s holds every optional package', (file) => {
+  const { packages }: Lockfile = JSON.parse(readFileSync(file, 'utf8'));
   const optional = Object.values(packages).flatMap((entry) => Object.keys(entry.optionalDependencies ?? {}));
   expect(optional.filter((name) => !(`node_modules/${name}` in packages))).toEqual([]);
 });
