@@ -1,18 +1,18 @@
 // Explains an observation to people: the plan, its steps, the answer of each rule, the status and the members. Pure.
 import { clusterName } from '../controllers/cluster/assess/identity.ts';
 import { whoAsks } from '../controllers/cluster/assess/restart.ts';
-import type { ListedMember } from '../controllers/cluster/observed/membership.ts';
+import type { ListedMember } from '../controllers/cluster/observed/answer.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import type { Plan } from '../controllers/cluster/plan.ts';
 import { statusOf } from '../controllers/cluster/report/status.ts';
 import { stepInWords, targetOf, type Step } from '../controllers/cluster/steps/step.ts';
 import type { EtcdClusterStatus } from '../crd/etcdcluster.ts';
+import { duration, indented, table } from '../values/table.ts';
 import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
 import type { Dump } from './dump.ts';
 import { explainMembers } from './members.ts';
 import { explainRules } from './rules.ts';
-import { duration, indented, table } from '../values/table.ts';
 
 export function explain({ operator, at, observed: o }: Dump): string {
   const { plan, answers } = explainRules(o);

@@ -1,11 +1,11 @@
 // Which members a spec still changes until it is applied, and how. Asks the same questions as the rules. Pure.
-import { isHibernated, isPaused, specProblems, wantedSize } from '../controllers/cluster/assess/effective-spec.ts';
 import { isInMemory } from '../controllers/cluster/assess/medium.ts';
 import { isVoter, leaderOf, voterCount } from '../controllers/cluster/assess/members.ts';
 import { isOutdated, needsNewPod } from '../controllers/cluster/assess/outdated.ts';
 import { currentTLS } from '../controllers/cluster/assess/tls.ts';
 import { nextVersionOf, upgradePath } from '../controllers/cluster/assess/upgrade-path.ts';
 import { isTooSmall, whyCannotGrow, whyMoved } from '../controllers/cluster/assess/volumes.ts';
+import { isHibernated, isPaused, specProblems, wantedSize } from '../controllers/cluster/assess/wanted.ts';
 import { wantedTLS } from '../controllers/cluster/desired/tls.ts';
 import { leavingOf } from '../controllers/cluster/gates/leaving.ts';
 import type { Member } from '../controllers/cluster/observed/member.ts';

@@ -1,6 +1,5 @@
 // The answer of each rule to an observation, also of rules that the plan did not ask. Pure.
-import type { Lacks } from '../controllers/cluster/gates/needs.ts';
-import type { Rule, Verdict } from '../controllers/cluster/gates/rule.ts';
+import type { Lacks, Rule, Verdict } from '../controllers/cluster/gates/rule.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { faultPlan, planWith, rules, rulesWithout, type Plan, type StagedRule } from '../controllers/cluster/plan.ts';
 import { listed } from '../values/sentence.ts';

@@ -7,9 +7,9 @@
  */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { desiredBudget } from '../../src/controllers/cluster/desired/budget.ts';
+import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredClaim } from '../../src/controllers/cluster/desired/claim.ts';
-import { matchesDesired } from '../../src/controllers/cluster/desired/matches-desired.ts';
+import { matchesDesired } from '../../src/controllers/cluster/desired/user-fields.ts';
 import { desiredPod } from '../../src/controllers/cluster/desired/pod.ts';
 import { peerURL } from '../../src/controllers/cluster/desired/names.ts';
 import { desiredMemberService, desiredServices } from '../../src/controllers/cluster/desired/services.ts';

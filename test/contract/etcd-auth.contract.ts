@@ -1,6 +1,6 @@
 // Users, roles and authentication, as the operator changes them: one suite for the fake and for every minor. The tests tell one story.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { rootEntries } from '../../src/controllers/cluster/desired/auth.ts';
+import { rootEntries } from '../../src/controllers/cluster/assess/auth.ts';
 import { rangeOfPrefix, type AuthEntry } from '../../src/etcd/auth.ts';
 import type { Endpoint, Etcd } from '../../src/etcd/etcd.ts';
 import { fakeGround, realEtcd, type Ground, type Place } from '../support/etcd-ground.ts';

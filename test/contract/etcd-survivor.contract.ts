@@ -6,7 +6,7 @@ import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { copyMember, saveCopy } from '../../src/agent/copy-member.ts';
 import { finishRestore } from '../../src/agent/finish-restore.ts';
-import { rootEntries } from '../../src/controllers/cluster/desired/auth.ts';
+import { rootEntries } from '../../src/controllers/cluster/assess/auth.ts';
 import { voidedTicket } from '../../src/etcd/ticket.ts';
 import type { Minor } from '../../src/etcd/versions.ts';
 import { realEtcd, type Place, type RealGround } from '../support/etcd-ground.ts';

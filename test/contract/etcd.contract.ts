@@ -1,6 +1,6 @@
 // What the operator relies on of etcd: one suite for the fake and for every minor. The tests tell one story, each goes on from the last.
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { endOf } from '../../src/controllers/cluster/observed/container-end.ts';
+import { endOf } from '../../src/controllers/cluster/observed/container.ts';
 import type { EtcdCode } from '../../src/errors.ts';
 import type { Endpoint } from '../../src/etcd/etcd.ts';
 import { voidedTicket } from '../../src/etcd/ticket.ts';

@@ -1,19 +1,11 @@
-/**
- * Labels of all objects, on a real kube-apiserver with a policy that requires a label: every object passes from the start, and existing
- * objects follow the spec. The Service of a member loses what another client set on it.
- *
- * @level core
- * @builds kubernetes, etcd-3.6
- */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { desiredBudget } from '../../src/controllers/cluster/desired/budget.ts';
+import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredImagePod } from '../../src/controllers/cluster/desired/image-pod.ts';
 import type { ClusterName } from '../../src/controllers/cluster/desired/names.ts';
 import { desiredPod } from '../../src/controllers/cluster/desired/pod.ts';
 import { desiredMemberService, desiredServices } from '../../src/controllers/cluster/desired/services.ts';
 import { voidedTicket } from '../../src/controllers/cluster/desired/ticket.ts';
-import { serviceFacts } from '../../src/controllers/cluster/observed/service.ts';
-import { ticketFacts } from '../../src/controllers/cluster/observed/ticket.ts';
+import { serviceFacts, ticketFacts } from '../../src/controllers/cluster/observed/member.ts';
 import type { Actors } from '../../src/controllers/cluster/reconcile.ts';
 import { addresses } from '../../src/controllers/cluster/rules/objects/addresses.ts';
 import { metadata } from '../../src/controllers/cluster/rules/objects/metadata.ts';

@@ -1,5 +1,5 @@
 // What kubelets make of image Pods: each container runs once, and says which etcd it is.
-import { containersOf } from '../../src/controllers/cluster/desired/written-images.ts';
+import { containersOf } from '../../src/controllers/cluster/desired/container.ts';
 import { labels } from '../../src/crd/labels.ts';
 import { pods, type KubeObject, type Pod } from '../../src/kube/objects.ts';
 import type { Other } from './fake-kube.ts';

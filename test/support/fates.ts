@@ -1,8 +1,8 @@
 // Members that have to go, for tables: what is observed of each.
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import type { NodeFacts } from '../../src/controllers/cluster/observed/node.ts';
-import type { Retained } from '../../src/controllers/cluster/observed/retained.ts';
-import type { Streak } from '../../src/controllers/cluster/observed/streak.ts';
+import type { Retained } from '../../src/controllers/cluster/observed/claim.ts';
+import type { Streak } from '../../src/controllers/cluster/observed/observed.ts';
 import {
   claim,
   down,

@@ -2,7 +2,7 @@
 import { memberLabels, peerURL } from '../../src/controllers/cluster/desired/names.ts';
 import type { KubeHalf } from '../../src/controllers/cluster/observe/kube.ts';
 import { latchAnnotations, type Latch } from '../../src/controllers/cluster/observed/latch.ts';
-import type { ListedMember, Membership } from '../../src/controllers/cluster/observed/membership.ts';
+import type { ListedMember, Membership } from '../../src/controllers/cluster/observed/answer.ts';
 import { labels } from '../../src/crd/labels.ts';
 import type { Claim, ConfigMap, ObjectMeta, Pod } from '../../src/kube/objects.ts';
 import { cluster, exampleSpec, type SpecChanges } from '../unit/desired/example.ts';

@@ -3,7 +3,7 @@ import type { EtcdCluster } from '../../src/crd/etcdcluster.ts';
 import { etcdClusters } from '../../src/crd/kinds.ts';
 import { Memory } from '../../src/controllers/cluster/memory.ts';
 import { reconcile, type Ports } from '../../src/controllers/cluster/reconcile.ts';
-import { eventOf } from '../../src/controllers/cluster/report/event.ts';
+import { eventOf } from '../../src/controllers/cluster/report/plan.ts';
 import type { Etcd } from '../../src/etcd/etcd.ts';
 import type { Kube } from '../../src/kube/kube.ts';
 import type { Told } from '../../src/kube/events.ts';

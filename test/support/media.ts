@@ -1,5 +1,5 @@
 // Members on volumes and in memory, side by side, for tables.
-import { hashesOf } from '../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import { exampleSpec, settings } from '../unit/desired/example.ts';
 import { connectedTo } from './fates.ts';

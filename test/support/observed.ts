@@ -1,19 +1,18 @@
 // Small observations for tests: a settled cluster, and modifiers that say only what differs.
-import { desiredBudget } from '../../src/controllers/cluster/desired/budget.ts';
+import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
 import { withoutBootCheck } from '../../src/etcd/arguments.ts';
 import { versionVariables } from '../../src/controllers/cluster/desired/arguments.ts';
-import { hashesOf } from '../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { desiredImage } from '../../src/controllers/cluster/desired/container.ts';
 import { imagePodHash } from '../../src/controllers/cluster/desired/image-pod.ts';
-import { versionsToCome } from '../../src/controllers/cluster/assess/new-images.ts';
+import { versionsToCome } from '../../src/controllers/cluster/gates/images.ts';
 import { desiredServices } from '../../src/controllers/cluster/desired/services.ts';
 import { joinTicket, newTicket, voidedTicket } from '../../src/controllers/cluster/desired/ticket.ts';
-import { ticketFacts } from '../../src/controllers/cluster/observed/ticket.ts';
+import { ticketFacts, type Member } from '../../src/controllers/cluster/observed/member.ts';
 import { peerURL } from '../../src/controllers/cluster/desired/names.ts';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
-import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import type { Answer } from '../../src/controllers/cluster/observed/answer.ts';
-import type { ContainerEnd, EndCause } from '../../src/controllers/cluster/observed/container-end.ts';
+import type { ContainerEnd, EndCause } from '../../src/controllers/cluster/observed/container.ts';
 import type { ImagePodFacts } from '../../src/controllers/cluster/observed/image-pod.ts';
 import type { PodFacts } from '../../src/controllers/cluster/observed/pod.ts';
 import type { Latch } from '../../src/controllers/cluster/observed/latch.ts';

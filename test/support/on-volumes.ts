@@ -2,7 +2,7 @@
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import type { ClaimFacts } from '../../src/controllers/cluster/observed/claim.ts';
-import { hashesOf } from '../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { wholeQuantity } from '../../src/values/quantity.ts';
 import { exampleSpec, settings } from '../unit/desired/example.ts';
 import { connectedTo } from './fates.ts';

@@ -1,5 +1,5 @@
 // Members in the middle of a rollout: the Pods of `old` members have an old spec, those of `now` members the current spec.
-import { hashesOf } from '../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import { exampleSpec, settings } from '../unit/desired/example.ts';
 import { connectedTo } from './fates.ts';

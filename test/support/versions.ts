@@ -1,5 +1,5 @@
 // Voters of some version, for tables: what is observed of each.
-import { hashesOf } from '../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import { exampleSpec, settings } from '../unit/desired/example.ts';

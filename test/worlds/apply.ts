@@ -1,5 +1,5 @@
 // What a step of the operator does to a world. One that Kubernetes or etcd would refuse changes nothing.
-import { hashesOf } from '../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { isVoided } from '../../src/controllers/cluster/desired/ticket.ts';
 import { hasBootCheck } from '../../src/etcd/arguments.ts';
 import { ticketKeys } from '../../src/etcd/ticket.ts';

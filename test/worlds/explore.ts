@@ -3,14 +3,14 @@
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Plan } from '../../src/controllers/cluster/plan.ts';
 import { orderedDowngrade } from '../../src/controllers/cluster/rules/change/downgrade.ts';
-import { snapshotsSeen } from '../../src/controllers/cluster/assess/raft-snapshots.ts';
+import { snapshotsSeen } from '../../src/controllers/cluster/assess/upgrade-path.ts';
 import { targetOf, type Step } from '../../src/controllers/cluster/steps/step.ts';
 import { nextTrial } from '../../src/controllers/cluster/assess/trial.ts';
 import { quorumLoss } from '../../src/controllers/cluster/report/quorum-loss.ts';
-import { rolloutStatus } from '../../src/controllers/cluster/report/rollout.ts';
+import { rolloutStatus } from '../../src/controllers/cluster/report/phase.ts';
 import { plannedRestart } from '../../src/controllers/cluster/report/status.ts';
 import { runningStreaks } from '../../src/controllers/cluster/assess/running-streaks.ts';
-import { effectiveSize } from '../../src/controllers/cluster/assess/effective-spec.ts';
+import { effectiveSize } from '../../src/controllers/cluster/assess/wanted.ts';
 import { latchedClusterID } from '../../src/controllers/cluster/assess/identity.ts';
 import { apply } from './apply.ts';
 import { dangersOf } from './judge.ts';

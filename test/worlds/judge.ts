@@ -1,6 +1,6 @@
 // What no step may do in any world. Judged by the world as it is, not by what the operator saw. How no world may end: judge-ends.ts.
 import { quorum } from '../../src/etcd/quorum.ts';
-import type { Streak } from '../../src/controllers/cluster/observed/streak.ts';
+import type { Streak } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
 import { areLinked } from './answers-of.ts';
 import { apply } from './apply.ts';

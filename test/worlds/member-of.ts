@@ -1,16 +1,14 @@
 // What one look of the operator sees of one member: of its Pod, its claim, its ticket, its place in the list.
 import { variablesBefore37, versionVariables } from '../../src/controllers/cluster/desired/arguments.ts';
-import { hashesOf } from '../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { peerURL } from '../../src/controllers/cluster/desired/names.ts';
 import { joinTicket, newTicket, voidedTicket } from '../../src/controllers/cluster/desired/ticket.ts';
 import type { ClaimFacts } from '../../src/controllers/cluster/observed/claim.ts';
-import type { EndCause } from '../../src/controllers/cluster/observed/container-end.ts';
-import type { ContainerFacts } from '../../src/controllers/cluster/observed/container.ts';
+import type { ContainerFacts, EndCause } from '../../src/controllers/cluster/observed/container.ts';
 import type { Latch } from '../../src/controllers/cluster/observed/latch.ts';
-import type { Member } from '../../src/controllers/cluster/observed/member.ts';
-import type { ListedMember } from '../../src/controllers/cluster/observed/membership.ts';
+import { ticketFacts, type Member, type TicketFacts } from '../../src/controllers/cluster/observed/member.ts';
+import type { ListedMember } from '../../src/controllers/cluster/observed/answer.ts';
 import type { PodFacts } from '../../src/controllers/cluster/observed/pod.ts';
-import { ticketFacts, type TicketFacts } from '../../src/controllers/cluster/observed/ticket.ts';
 import { asVariables, withoutBootCheck, withoutDefragmentation } from '../../src/etcd/arguments.ts';
 import { peerCheckOptions, peerScheme } from '../../src/etcd/tls-arguments.ts';
 import { withoutUndefined } from '../../src/values/without-undefined.ts';

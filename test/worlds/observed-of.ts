@@ -1,10 +1,10 @@
 // What one look of the operator sees of a world.
 import type { EtcdClusterStatus } from '../../src/crd/etcdcluster.ts';
-import { desiredBudget } from '../../src/controllers/cluster/desired/budget.ts';
+import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredServices } from '../../src/controllers/cluster/desired/services.ts';
 import { needsComparison, needsConnections } from '../../src/controllers/cluster/observe/what-to-read.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
-import type { ListedMember, Membership } from '../../src/controllers/cluster/observed/membership.ts';
+import type { ListedMember, Membership } from '../../src/controllers/cluster/observed/answer.ts';
 import type { NodeFacts } from '../../src/controllers/cluster/observed/node.ts';
 import type { RestorePodFacts } from '../../src/controllers/cluster/observed/restore.ts';
 import { restorePodHash } from '../../src/controllers/cluster/desired/restore-pod.ts';

@@ -1,8 +1,7 @@
 // Two pages of docs: the rules in their order (docs/rules.md), and every reason with an anchor of its own (docs/reasons.md).
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { needs } from '../../src/controllers/cluster/gates/needs.ts';
-import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
+import { needs, type Rule } from '../../src/controllers/cluster/gates/rule.ts';
 import { rules, stages } from '../../src/controllers/cluster/plan.ts';
 import { reasons } from '../../src/crd/reasons.ts';
 import type { Nature, ReasonFacts } from '../../src/crd/reasons/reason.ts';

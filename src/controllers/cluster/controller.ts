@@ -4,17 +4,17 @@ import { etcdClusters, etcdOperations, etcdSnapshotSchedules } from '../../crd/k
 import { labels } from '../../crd/labels.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
 import type { BackOff } from '../../kube/backoff.ts';
-import type { Watched } from '../../kube/watcher.ts';
-import { budgets, claims, configMaps, nodes, pods, services, type KubeObject } from '../../kube/objects.ts';
+import { budgets, claims, configMaps, nodes, pods, services, type KubeObject, type Pod } from '../../kube/objects.ts';
+import type { Change, Watched } from '../../kube/watcher.ts';
 import type { Settings } from '../../process/settings.ts';
 import type { AgentSource } from '../agent-program.ts';
 import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
-import { createEndBell } from './end-bell.ts';
 import { Memory } from './memory.ts';
-import { createNodeBell } from './node-bell.ts';
+import { memberOf } from './observe/join.ts';
+import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
 import { noteIfForbidden, reconcile, type Ports } from './reconcile.ts';
-import { eventOf } from './report/event.ts';
+import { eventOf } from './report/plan.ts';
 import { targetOf } from './steps/step.ts';
 
 export interface ClusterOptions extends ControllerOptions {
@@ -132,3 +132,43 @@ function clusterOf({ kind, metadata, spec }: KubeObject & Partial<Pick<EtcdOpera
 const ownerOf = (metadata: KubeObject['metadata']): string | undefined =>
   metadata?.ownerReferences?.find((each) => each.kind === etcdClusters.kind)?.name ??
   metadata?.labels?.[labels.cluster];
+
+// Finds the moment when a member begins to end, and the moment when its Pod no longer exists. In between, a Pod can change again and again.
+
+type PodObject = KubeObject & Pick<Pod, 'status'>;
+
+/** Calls `ring` once for each of the two moments. `address`: of a process that possibly still runs. */
+export function createEndBell(
+  ring: (pod: KubeObject, address?: string) => void,
+): (pod: PodObject, change: Change) => void {
+  const ending = new Set<string>();
+  return (pod, change) => {
+    if (memberOf(pod) === '') return;
+    const { uid = '', deletionTimestamp } = pod.metadata ?? {};
+    if (change === 'DELETED') ending.delete(uid);
+    else if (deletionTimestamp === undefined || ending.has(uid)) return;
+    else ending.add(uid);
+    ring(pod, pod.status?.phase === 'Running' ? pod.status.podIP : undefined);
+  };
+}
+
+// Finds the changes of Nodes that matter. Kubelets update their Nodes every few minutes, and only a few fields decide anything. So this
+// remembers only those fields.
+
+/** Calls `ring` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
+function createNodeBell(ring: (node: string) => void): (node: NodeObject, change: Change) => void {
+  const known = new Map<string, string>();
+  return (node, change) => {
+    const name = node.metadata?.name ?? '';
+    const fields = change === 'DELETED' ? '' : fieldsOf(node);
+    if (known.get(name) === fields) return;
+    if (fields === '') known.delete(name);
+    else known.set(name, fields);
+    ring(name);
+  };
+}
+
+function fieldsOf(node: NodeObject): string {
+  const taints = (node.spec?.taints ?? []).map(({ key, value = '', effect }) => `${key}=${value}:${effect}`).sort();
+  return JSON.stringify([nodeFacts(node), taints, node.metadata?.deletionTimestamp]);
+}

@@ -1,17 +1,14 @@
 // What the operator remembers between looks: it saves requests and shows changes. Losing all of this costs one more look, never a decision.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import { looksIn, noteOf } from './assess/inherited-looks.ts';
 import { lagOf, leaderOf } from './assess/members.ts';
-import { snapshotsSeen } from './assess/raft-snapshots.ts';
-import { runningStreaks } from './assess/running-streaks.ts';
+import { looksIn, noteOf, runningStreaks } from './assess/running-streaks.ts';
 import { isOfKind } from './assess/streaks.ts';
+import { snapshotsSeen } from './assess/upgrade-path.ts';
 import type { KubeHalf } from './observe/kube.ts';
-import type { Look } from './observe/observe.ts';
-import type { Remembered } from './observe/sources.ts';
-import type { EarlierLook, Observed } from './observed/observed.ts';
-import type { Streaks } from './observed/streak.ts';
+import type { Look, Remembered } from './observe/observe.ts';
+import type { EarlierLook, Observed, Streaks } from './observed/observed.ts';
 import type { Plan } from './plan.ts';
-import type { Failure } from './report/failure.ts';
+import type { Failure } from './report/plan.ts';
 import { targetOf, type Step } from './steps/step.ts';
 
 interface Entry {

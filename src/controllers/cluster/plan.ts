@@ -1,13 +1,12 @@
 // Who goes first. The stages have all rules in their order, with what each one needs, and the first rule that acts decides.
 // A rule that waits says what is missing meanwhile (`lacks`), and the later rules that need it are not asked.
-import type { Lacks, Need } from './gates/needs.ts';
-import { stalled, wait, type Act, type Held, type Rule } from './gates/rule.ts';
+import type { Reason } from '../../crd/reasons.ts';
 import { retrying } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { Reason } from '../../crd/reasons.ts';
+import { stalled, wait, type Act, type Held, type Lacks, type Need, type Rule } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
-import { certificates } from './rules/birth/certificates.ts';
 import { bootstrap } from './rules/birth/bootstrap.ts';
+import { certificates } from './rules/birth/certificates.ts';
 import { firstMembers } from './rules/birth/first-members.ts';
 import { latches } from './rules/birth/latches.ts';
 import { pods } from './rules/birth/pods.ts';

@@ -1,8 +1,8 @@
 // One pass over one cluster: observe → plan → report → act. The operator writes the status before it acts, under the resourceVersion that it
 // has read. If two operators decide the same, one of them gets a Conflict and does not act.
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/etcdcluster.ts';
-import { natureOf } from '../../crd/reasons.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
+import { natureOf } from '../../crd/reasons.ts';
 import { disposition, EtcdError, isRefusal, KubeError } from '../../errors.ts';
 import { oncePerObject } from '../../values/memo.ts';
 import { same } from '../../values/same.ts';
@@ -12,15 +12,13 @@ import { clusterName } from './assess/identity.ts';
 import type { Act } from './gates/rule.ts';
 import type { Memory } from './memory.ts';
 import type { Denied } from './observe/kube.ts';
-import { observe, type Look } from './observe/observe.ts';
-import type { Remembered, Sources } from './observe/sources.ts';
+import { observe, type Look, type Remembered, type Sources } from './observe/observe.ts';
 import type { Observed } from './observed/observed.ts';
 import { faultPlan, plan, type Plan } from './plan.ts';
-import { isNews } from './report/event.ts';
-import { forbidden } from './report/forbidden.ts';
+import { forbidden, isNews } from './report/plan.ts';
 import { statusOf } from './report/status.ts';
 import type { Clients } from './steps/definition.ts';
-import { execute, isFinal, type StepKind, type Step } from './steps/step.ts';
+import { execute, isFinal, type Step, type StepKind } from './steps/step.ts';
 
 /** What executes the steps. */
 export interface Actors extends Clients {

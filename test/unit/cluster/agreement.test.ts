@@ -1,7 +1,7 @@
 // Which membership list the operator uses if voters have different lists, and how it reports the others.
 import { describe, expect, test } from '@jest/globals';
-import { agreedOn, type MemberList } from '../../../src/controllers/cluster/observe/agreement.ts';
-import type { ListedMember } from '../../../src/controllers/cluster/observed/membership.ts';
+import { agreedOn, type MemberList } from '../../../src/controllers/cluster/observe/etcd.ts';
+import type { ListedMember } from '../../../src/controllers/cluster/observed/answer.ts';
 
 const m = (short: string, changes: Partial<ListedMember> = {}): ListedMember => ({
   id: `${short}1`,

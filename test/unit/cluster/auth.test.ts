@@ -1,6 +1,6 @@
 // Users and authentication, through the whole loop. No application and no operator ever loses its access.
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { rootEntries } from '../../../src/controllers/cluster/desired/auth.ts';
+import { rootEntries } from '../../../src/controllers/cluster/assess/auth.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { inQuorumGate } from '../../../src/crd/labels.ts';
 import { condition, configMaps, pods, secrets, type Pod } from '../../../src/kube/objects.ts';

@@ -1,8 +1,8 @@
 // The condition BackedUp: when a snapshot is too old, and that a cluster without a schedule costs no request.
 import { describe, expect, test } from '@jest/globals';
 import { etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
-import type { ScheduleFacts } from '../../../src/controllers/cluster/observed/schedule.ts';
-import { backedUp } from '../../../src/controllers/cluster/report/backup.ts';
+import type { ScheduleFacts } from '../../../src/controllers/cluster/observed/snapshots.ts';
+import { backedUp } from '../../../src/controllers/cluster/report/conditions.ts';
 import { settled } from '../../support/lifecycle.ts';
 import { at, Ground, Operator } from '../../support/loop.ts';
 import { observed } from '../../support/observed.ts';

@@ -1,7 +1,7 @@
 // Voters whose data differs are found by the hashes that they keep of compactions: once for each compaction, and without a full read.
 import { beforeEach, expect, test } from '@jest/globals';
-import { compareCompaction } from '../../../src/controllers/cluster/observe/compaction.ts';
-import type { Compaction } from '../../../src/controllers/cluster/observed/comparison.ts';
+import { compareCompaction } from '../../../src/controllers/cluster/observe/comparison.ts';
+import type { Compaction } from '../../../src/controllers/cluster/observed/answer.ts';
 import type { DataHash, Endpoint } from '../../../src/etcd/etcd.ts';
 import { FakeEtcd } from '../../support/fake-etcd.ts';
 import { FakeDisk } from '../../support/fake-raft.ts';

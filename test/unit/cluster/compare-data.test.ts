@@ -1,7 +1,7 @@
 // Which voters the operator asks for a hash of their data, how often, and when the answers can be compared.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { compareData } from '../../../src/controllers/cluster/observe/comparison.ts';
-import type { Comparison } from '../../../src/controllers/cluster/observed/comparison.ts';
+import type { Comparison } from '../../../src/controllers/cluster/observed/answer.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { EtcdError } from '../../../src/errors.ts';
 import type { DataHash, Endpoint } from '../../../src/etcd/etcd.ts';

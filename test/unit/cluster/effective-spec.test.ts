@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { plan } from '../../../src/controllers/cluster/plan.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
-import { wantedSize } from '../../../src/controllers/cluster/assess/effective-spec.ts';
+import { wantedSize } from '../../../src/controllers/cluster/assess/wanted.ts';
 import {
   latched,
   member,

@@ -1,6 +1,6 @@
 // A look that waits for members which end is given up. Without a quorum, each of its calls would wait for its deadline.
 import { expect, test } from '@jest/globals';
-import { startClusters } from '../../../src/controllers/cluster/controller.ts';
+import { createEndBell, startClusters } from '../../../src/controllers/cluster/controller.ts';
 import type { Etcd, Member } from '../../../src/etcd/etcd.ts';
 import { createEventRecorder } from '../../../src/kube/events.ts';
 import { monotonicClock } from '../../../src/kube/clock.ts';
@@ -9,7 +9,6 @@ import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { settings } from '../desired/example.ts';
 import { agents } from '../../support/agents.ts';
-import { createEndBell } from '../../../src/controllers/cluster/end-bell.ts';
 import { labels } from '../../../src/crd/labels.ts';
 import { untilSettled } from '../../support/loop-end.ts';
 import { at, Ground, guardedKube, Operator } from '../../support/loop.ts';

@@ -8,7 +8,7 @@ import {
   type ImagePodFacts,
 } from '../../../src/controllers/cluster/observed/image-pod.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
-import { containersOf } from '../../../src/controllers/cluster/desired/written-images.ts';
+import { containersOf } from '../../../src/controllers/cluster/desired/container.ts';
 import { pod } from '../../support/kube-half.ts';
 import { cluster, exampleSpec, settings } from '../desired/example.ts';
 

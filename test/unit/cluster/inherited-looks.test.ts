@@ -1,6 +1,6 @@
 // What an operator process passes on to the next one.
 import { expect, test } from '@jest/globals';
-import { looksIn, noteOf } from '../../../src/controllers/cluster/assess/inherited-looks.ts';
+import { looksIn, noteOf } from '../../../src/controllers/cluster/assess/running-streaks.ts';
 import type { EarlierLook } from '../../../src/controllers/cluster/observed/observed.ts';
 
 const now = 1_000_000;

@@ -10,7 +10,7 @@ import { clusterLabels, peerURL } from '../../../src/controllers/cluster/desired
 import { labels } from '../../../src/crd/labels.ts';
 import type { KubeHalf } from '../../../src/controllers/cluster/observe/kube.ts';
 import { nodeFacts } from '../../../src/controllers/cluster/observed/node.ts';
-import type { Membership } from '../../../src/controllers/cluster/observed/membership.ts';
+import type { Membership } from '../../../src/controllers/cluster/observed/answer.ts';
 import type { ObjectMeta } from '../../../src/kube/objects.ts';
 import { membersToAsk } from '../../../src/controllers/cluster/observe/what-to-read.ts';
 import { claim, half, membership, nameOf, namesakes, orphaned, pod, ticket, unknown } from '../../support/kube-half.ts';

@@ -2,7 +2,7 @@
 // image, and members with the whole spec replace them after the downgrade.
 import { describe, expect, test } from '@jest/globals';
 import { leavingMembers } from '../../../src/controllers/cluster/gates/leaving.ts';
-import { hashesOf } from '../../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
 import { plan } from '../../../src/controllers/cluster/plan.ts';

@@ -2,12 +2,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { memberLabels } from '../../../src/controllers/cluster/desired/names.ts';
 import { answerOfFailure, failedRead } from '../../../src/controllers/cluster/observed/answer.ts';
-import { claimFacts } from '../../../src/controllers/cluster/observed/claim.ts';
+import { claimFacts, classFacts } from '../../../src/controllers/cluster/observed/claim.ts';
 import { latchAnnotations, latchOf } from '../../../src/controllers/cluster/observed/latch.ts';
 import { nodeFacts, type NodeObject } from '../../../src/controllers/cluster/observed/node.ts';
 import { podFacts } from '../../../src/controllers/cluster/observed/pod.ts';
-import { protectionOf } from '../../../src/controllers/cluster/observed/protection.ts';
-import { classFacts } from '../../../src/controllers/cluster/observed/storage-class.ts';
+import { protectionOf } from '../../../src/controllers/cluster/observe/by-name.ts';
 import { annotations } from '../../../src/crd/labels.ts';
 import { EtcdError, type EtcdCode } from '../../../src/errors.ts';
 import type { Claim, Pod } from '../../../src/kube/objects.ts';

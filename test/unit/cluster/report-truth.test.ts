@@ -1,12 +1,10 @@
 // The status claims no more than the operator knows, and hides no danger.
 import { describe, expect, test } from '@jest/globals';
-import { forbidden } from '../../../src/controllers/cluster/report/forbidden.ts';
-import { eventOf, isNews } from '../../../src/controllers/cluster/report/event.ts';
+import { eventOf, forbidden, isNews, type Failure } from '../../../src/controllers/cluster/report/plan.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { stalled } from '../../../src/controllers/cluster/gates/rule.ts';
 import { plan } from '../../../src/controllers/cluster/plan.ts';
-import type { Failure } from '../../../src/controllers/cluster/report/failure.ts';
 import {
   claim,
   down,

@@ -1,8 +1,7 @@
 // What EtcdOperations ask of a cluster: only those that are to be done count, and of several the newest.
 import { expect, test } from '@jest/globals';
 import type { EtcdOperation } from '../../../src/crd/etcdoperation.ts';
-import { openTasks } from '../../../src/controllers/cluster/observed/operation.ts';
-import { restartAsked } from '../../../src/controllers/cluster/observed/restart.ts';
+import { openTasks, restartAsked } from '../../../src/controllers/cluster/observed/operation.ts';
 import { restartSpec } from '../../support/operations.ts';
 
 const operation = (name: string, second: number, changes: Partial<EtcdOperation> = {}): EtcdOperation => ({

@@ -7,7 +7,7 @@ import {
   restorePodHash,
   type RestorePodInput,
 } from '../../../src/controllers/cluster/desired/restore-pod.ts';
-import { observeRestore } from '../../../src/controllers/cluster/observe/restore.ts';
+import { observeRestore } from '../../../src/controllers/cluster/observe/by-name.ts';
 import {
   isOld,
   lastResort,

@@ -1,6 +1,6 @@
 // One member gets a changed spec first. The others keep the last spec that ran until the new one is known to work.
 import { describe, expect, test } from '@jest/globals';
-import { hashesOf } from '../../../src/controllers/cluster/desired/hashes.ts';
+import { hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import { lastSpecOf, nextTrial, specHashOf, trialOf } from '../../../src/controllers/cluster/assess/trial.ts';
 import { pods } from '../../../src/controllers/cluster/rules/birth/pods.ts';
 import { rollout } from '../../../src/controllers/cluster/rules/change/rollout.ts';

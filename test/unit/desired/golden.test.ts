@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { parse, stringify } from 'yaml';
 import { versionVariables } from '../../../src/controllers/cluster/desired/arguments.ts';
-import { desiredBudget } from '../../../src/controllers/cluster/desired/budget.ts';
+import { desiredBudget } from '../../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredClaim } from '../../../src/controllers/cluster/desired/claim.ts';
 import { clusterNameOf, peerURL } from '../../../src/controllers/cluster/desired/names.ts';
 import { desiredPod, type PodInput } from '../../../src/controllers/cluster/desired/pod.ts';

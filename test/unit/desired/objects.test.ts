@@ -1,11 +1,10 @@
 // What must be true for PVC, ticket, Services and PodDisruptionBudget.
 import { describe, expect, test } from '@jest/globals';
 import { versionVariables } from '../../../src/controllers/cluster/desired/arguments.ts';
-import { desiredBudget, minAvailable } from '../../../src/controllers/cluster/desired/budget.ts';
+import { desiredBudget, minAvailable } from '../../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredClaim } from '../../../src/controllers/cluster/desired/claim.ts';
-import { storageHash } from '../../../src/controllers/cluster/desired/hashes.ts';
+import { desiredPod, storageHash } from '../../../src/controllers/cluster/desired/pod.ts';
 import { memberLabels, peerURL } from '../../../src/controllers/cluster/desired/names.ts';
-import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import { desiredServices } from '../../../src/controllers/cluster/desired/services.ts';
 import { isVoided, joinTicket, newTicket, voidedTicket } from '../../../src/controllers/cluster/desired/ticket.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/etcdcluster.ts';

@@ -2,9 +2,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { versionVariables } from '../../../src/controllers/cluster/desired/arguments.ts';
 import { desiredContainer } from '../../../src/controllers/cluster/desired/container.ts';
-import { hashesOf } from '../../../src/controllers/cluster/desired/hashes.ts';
+import { desiredPod, hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import { clusterLabels, memberHost } from '../../../src/controllers/cluster/desired/names.ts';
-import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/etcdcluster.ts';
 import { annotations, labels } from '../../../src/crd/labels.ts';
 import { ticketVariables } from '../../../src/etcd/ticket.ts';

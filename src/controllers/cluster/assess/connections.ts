@@ -10,8 +10,7 @@
 // still, the probes fail.
 import { quorum } from '../../../etcd/quorum.ts';
 import type { Member } from '../observed/member.ts';
-import type { Observed } from '../observed/observed.ts';
-import type { Streak } from '../observed/streak.ts';
+import type { Observed, Streak } from '../observed/observed.ts';
 import { answerOf, healthyVoters, isHealthy, isVoter, leaderOf } from './members.ts';
 import { idOf, misjudgedStreak, probesStreak, seenFor, unprovenStreak } from './streaks.ts';
 

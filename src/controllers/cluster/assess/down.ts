@@ -5,9 +5,8 @@ import type { Observed } from '../observed/observed.ts';
 import type { PodFacts } from '../observed/pod.ts';
 import { isDisconnected } from './connections.ts';
 import { isInconsistent } from './data.ts';
-import { healthyVoters, isHealthy, isLearner, isVoter, lagOf } from './members.ts';
-import { isOnDeadNode } from './nodes.ts';
-import { isOutdated, hasSameSpec, membersBehind } from './outdated.ts';
+import { healthyVoters, isHealthy, isLearner, isOnDeadNode, isVoter, lagOf } from './members.ts';
+import { hasSameSpec, isOutdated, membersBehind } from './outdated.ts';
 import { isDefragmenting } from './space.ts';
 import { downStreak, seenFor, seenSince, stuckStreak, unstartedStreak } from './streaks.ts';
 

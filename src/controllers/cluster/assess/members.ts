@@ -1,9 +1,8 @@
-// Which members vote, which are healthy, and which one leads. Pure.
+// Which members vote, which are healthy, which one leads, and how their nodes are. Pure.
 import { listedShortly } from '../../../values/sentence.ts';
-import type { Answer } from '../observed/answer.ts';
+import type { Answer, ListedMember } from '../observed/answer.ts';
 import { isDeparture } from '../observed/latch.ts';
 import type { Member } from '../observed/member.ts';
-import type { ListedMember } from '../observed/membership.ts';
 import type { Observed } from '../observed/observed.ts';
 import { hasStarted, isFormer } from './identity.ts';
 
@@ -111,3 +110,14 @@ export function lagOf(o: Observed, m: Member): number | undefined {
  */
 export const isStray = ({ isLearner, name }: ListedMember): boolean => isLearner && name === '';
 export const voters = (o: Observed): readonly Member[] => o.members.filter(isVoter);
+
+/** The Node is deleted, or its kubelet is silent. False also where the operator is not allowed to read Nodes. */
+export function isOnDeadNode(o: Observed, { pod }: Member): boolean {
+  const node = pod?.node === undefined ? undefined : o.nodes[pod.node];
+  return node !== undefined && (node.gone || !node.ready);
+}
+
+export function isOnCordonedNode(o: Observed, m: Member): boolean {
+  const node = m.pod?.node === undefined ? undefined : o.nodes[m.pod.node];
+  return node?.cordoned === true;
+}

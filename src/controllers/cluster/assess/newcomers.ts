@@ -2,10 +2,9 @@
 // Pure.
 import { mayAddLearner, mayPromote } from '../../../etcd/quorum.ts';
 import { connectionRule } from '../../../etcd/versions.ts';
-import { storageHash } from '../desired/hashes.ts';
+import { storageHash } from '../desired/pod.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { specProblems } from './effective-spec.ts';
 import { isNewcomer } from './identity.ts';
 import { mediumOf, mediumOfNew } from './medium.ts';
 import {
@@ -13,13 +12,14 @@ import {
   healthyVoters,
   isHealthy,
   isLearner,
+  isOnDeadNode,
   isReadyToStart,
   isVoter,
   neverJoined,
   voterCount,
 } from './members.ts';
-import { isOnDeadNode } from './nodes.ts';
 import { seenFor, strandedStreak } from './streaks.ts';
+import { specProblems } from './wanted.ts';
 
 const counts = (o: Observed) => ({ voters: voterCount(o), healthy: healthyVoters(o).length });
 

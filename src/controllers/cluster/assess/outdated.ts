@@ -3,7 +3,7 @@
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { oncePerObject } from '../../../values/memo.ts';
-import { hashesOf } from '../desired/hashes.ts';
+import { hashesOf } from '../desired/pod.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isInMemory, isLeavingMemory } from './medium.ts';

@@ -13,7 +13,7 @@ import { isAuthOn } from './auth.ts';
 import { isInMemory } from './medium.ts';
 import { isVoter, namesOf, voterCount } from './members.ts';
 import { isWorthDefragmenting } from './space.ts';
-import { closedNow, type Seen as SeenOfWindows } from './windows.ts';
+import { closedNow, type Seen as SeenOfWindows } from './wanted.ts';
 
 type Seen = SeenOfWindows & Pick<Observed, 'members' | 'membership' | 'auth' | 'authNotes'>;
 

@@ -33,7 +33,7 @@ type Seen = Pick<Observed, 'members'>;
  * Bytes. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction has freed
  * only after a later write.
  */
-export function dataSize({ members }: Seen): number {
+function dataSize({ members }: Seen): number {
   const sizes = members.filter((m) => isVoter(m) && isHealthy(m)).map((m) => answerOf(m)?.dbSizeInUse ?? 0);
   return sizes.length === 0 ? 0 : Math.min(...sizes);
 }
@@ -43,7 +43,7 @@ const nearlyFull = 0.8;
 export const isNearlyFull = (m: Member): boolean => (sharesOf(m)?.file ?? 0) >= nearlyFull;
 
 /** Undefined where the member does not answer. */
-export function reclaimable(m: Member): number | undefined {
+function reclaimable(m: Member): number | undefined {
   const answer = answerOf(m);
   return answer && answer.dbSize - answer.dbSizeInUse;
 }
@@ -96,4 +96,22 @@ export function howToGrow({ cluster: { spec } }: Observed, { storageSize, backen
     ...(isSmall ? [`\`spec.storage.size\` to ${storageSize}`] : []),
   ];
   return `Delete keys, or set ${listed(fields)}.`;
+}
+
+// Sizes in the status change rarely: a status that follows every write would flood all clients that watch it.
+
+const everyMs = 60_000;
+
+/** Keeps the number in the status until it is wrong by 5 %, and a minute has passed. After a defragmentation, the new size counts at once. */
+export function steadySize(o: Observed, before: string | undefined, next: string): string {
+  const isDue = o.now - (o.earlier?.numbersAt ?? 0) >= everyMs;
+  const isFreed = before !== undefined && 2 * (wholeQuantity(next) ?? 0) < (wholeQuantity(before) ?? 0);
+  return before === undefined || isDue || isFreed ? roughSize(before, next) : before;
+}
+
+/** Keeps the number in the status until it is wrong by 5 %. */
+export function roughSize(before: string | undefined, next: string): string {
+  if (before === undefined) return next;
+  const [old = 0, now = 0] = [wholeQuantity(before), wholeQuantity(next)];
+  return Math.abs(now - old) >= 0.05 * old ? next : before;
 }

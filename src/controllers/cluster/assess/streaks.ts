@@ -1,8 +1,7 @@
 // For how long the operator has seen a state at every look, and the key under which it remembers that. Pure.
+import type { ListedMember } from '../observed/answer.ts';
 import type { Member } from '../observed/member.ts';
-import type { ListedMember } from '../observed/membership.ts';
-import type { Observed } from '../observed/observed.ts';
-import type { Streak, StreakKind } from '../observed/streak.ts';
+import type { Observed, Streak, StreakKind } from '../observed/observed.ts';
 
 /** When the streak began, in milliseconds since the epoch. Absent: the last look did not see this state. */
 export const seenSince = (o: Observed, streak: Streak): number | undefined => o.earlier?.since[streak];

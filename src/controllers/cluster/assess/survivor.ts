@@ -1,15 +1,14 @@
 // After a loss of quorum: whose data is left, and who has most of it. Pure.
+import type { BootstrapStatus } from '../../../crd/etcdcluster.ts';
 import type { DataLeft } from '../../../crd/recovery.ts';
 import { quorum } from '../../../etcd/quorum.ts';
 import { milliseconds } from '../../../values/time.ts';
-import type { BootstrapStatus } from '../../../crd/etcdcluster.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { whyDataGone } from './data.ts';
 import { hasStarted, isFormer } from './identity.ts';
-import { presumedVoters } from './members.ts';
-import { isOnDeadNode } from './nodes.ts';
+import { isOnDeadNode, presumedVoters } from './members.ts';
 
 /** By facts only. However long a member is down, this changes nothing. */
 export function dataLeft(o: Observed): DataLeft {

@@ -2,19 +2,18 @@
 // last spec with which all members ran, also after the first member was replaced. An edit of the spec ends the trial. Pure.
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import { hash } from '../../../values/hash.ts';
-import { listedShortly } from '../../../values/sentence.ts';
 import { oncePerObject } from '../../../values/memo.ts';
+import { listedShortly } from '../../../values/sentence.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { hashesOf } from '../desired/hashes.ts';
+import { hashesOf } from '../desired/pod.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { whyLost } from './data.ts';
 import { isBlamedOnSpec, specFailsToStart } from './down.ts';
-import { specProblems } from './effective-spec.ts';
 import { latchedVersion } from './identity.ts';
-import { isHealthy, isVoter } from './members.ts';
-import { isOnDeadNode } from './nodes.ts';
+import { isHealthy, isOnDeadNode, isVoter } from './members.ts';
 import { isBehind, isOutdated } from './outdated.ts';
+import { specProblems } from './wanted.ts';
 
 type Trial = NonNullable<EtcdClusterStatus['trial']>;
 const partsOfPod = ['version', 'image', 'resources', 'etcd', 'integrity', 'pod', 'tls'] as const;

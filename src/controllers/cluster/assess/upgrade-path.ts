@@ -5,7 +5,7 @@ import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isRaised } from './alarms.ts';
-import { answerOf, isVoter } from './members.ts';
+import { answerOf, isVoter, voters } from './members.ts';
 
 type Seen = Pick<Observed, 'cluster' | 'members'>;
 
@@ -63,3 +63,25 @@ export const pathInWords = ({ from, path }: UpgradePath): string =>
 /** The target (X.Y) of a downgrade that is enabled in etcd. */
 export const downgradeTo = (o: Observed): string | undefined =>
   o.members.flatMap((m) => answerOf(m)?.downgradeTo ?? [])[0];
+
+// Which members have written a raft snapshot since the cluster version is what it is.
+
+export const clusterVersionOf = (m: Member): string | undefined => answerOf(m)?.clusterVersion;
+
+export function hasSnapshot(o: Observed, m: Member): boolean {
+  const before = o.earlier?.raftSnapshots?.[snapshotKey(m)];
+  const now = answerOf(m)?.raftSnapshots;
+  return before !== undefined && now !== undefined && now > before;
+}
+
+const snapshotKey = (m: Member): string => `${m.listed?.id ?? ''} ${clusterVersionOf(m) ?? ''}`;
+
+/** What the next look compares with. The count starts at 0 when the process restarts, so the lowest count is kept. */
+export function snapshotsSeen(o: Observed): Readonly<Record<string, number>> {
+  const counts = voters(o).flatMap((m): [string, number][] => {
+    const now = answerOf(m)?.raftSnapshots;
+    if (now === undefined || clusterVersionOf(m) === undefined) return [];
+    return [[snapshotKey(m), Math.min(now, o.earlier?.raftSnapshots?.[snapshotKey(m)] ?? now)]];
+  });
+  return Object.fromEntries(counts);
+}

@@ -4,8 +4,8 @@ import { annotations } from '../../../crd/labels.ts';
 import { isReservedLabelOnClaims, isReservedOnClaims } from '../../../crd/patterns.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim } from '../../../kube/objects.ts';
-import { storageHash } from './hashes.ts';
 import { memberLabels, type ClusterName } from './names.ts';
+import { storageHash } from './pod.ts';
 import { noTLS } from './tls.ts';
 import { fieldNamesNote, userFields, type UserFields } from './user-fields.ts';
 

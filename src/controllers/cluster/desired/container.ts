@@ -1,14 +1,15 @@
-// The container `etcd` of a member's Pod.
+// The container `etcd` of a member's Pod, and its image.
 import type { V1Container, V1EnvVar, V1Probe } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import { annotations } from '../../../crd/labels.ts';
+import { containerSecurity } from '../../../crd/pod-security.ts';
 import { Bug } from '../../../errors.ts';
 import { clientPort, metricsPort, peerPort, probesFor, type ProcessCheck } from '../../../etcd/arguments.ts';
-import type { Raw } from '../../../kube/objects.ts';
+import type { Pod, Raw } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
 import { memberArguments, volumePath, type MemberInput } from './arguments.ts';
 import { ticketName } from './names.ts';
-import { containerSecurity } from '../../../crd/pod-security.ts';
 import { etcdctlVariables, tlsVolumes } from './tls.ts';
 
 export const containerName = 'etcd';
@@ -110,3 +111,25 @@ const checkOf = (check: ProcessCheck): Raw<V1Probe> =>
   check.type === 'HTTP'
     ? { httpGet: { path: check.path, port: check.port, scheme: 'HTTP' } }
     : { tcpSocket: { port: check.port } };
+
+// The images of a Pod as the operator wrote them. Webhooks of others replace images when a Pod is created, for example by those of a mirror. So
+// the operator never compares the images in a live Pod with the spec.
+
+export const imagesNote = (containers: readonly Raw<V1Container>[]): Record<string, string> => ({
+  [annotations.images]: containers.map(({ name, image = '' }) => `${name}=${image}`).join(','),
+});
+
+/** Undefined for containers that others added, and in Pods of older operators. */
+export function writtenImage({ metadata }: Pod, container: string): string | undefined {
+  const entries = metadata?.annotations?.[annotations.images]?.split(',') ?? [];
+  return entries.find((entry) => entry.startsWith(`${container}=`))?.slice(container.length + 1);
+}
+
+/** The init containers too, in the order in which they run. */
+export const containersOf = ({ spec }: Pod): readonly Raw<V1Container>[] => [
+  ...(spec?.initContainers ?? []),
+  ...(spec?.containers ?? []),
+];
+
+export const hasReplacedImage = (pod: Pod): boolean =>
+  containersOf(pod).some(({ name, image }) => ![image, undefined].includes(writtenImage(pod, name)));

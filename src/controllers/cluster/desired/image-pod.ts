@@ -8,12 +8,9 @@ import { annotations, labels } from '../../../crd/labels.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { containerName, desiredContainer, etcdCommand } from './container.ts';
-import { hashesOf } from './hashes.ts';
+import { containerName, desiredContainer, etcdCommand, imagesNote } from './container.ts';
 import { imagePodName, type ClusterName } from './names.ts';
-import { commonPodFields } from './pod-spec.ts';
-import { userFieldsOfPod } from './pod.ts';
-import { imagesNote } from './written-images.ts';
+import { commonPodFields, hashesOf, userFieldsOfPod } from './pod.ts';
 
 export interface ImagePodInput {
   readonly cluster: ClusterName;

@@ -1,15 +1,26 @@
-// The Pod of a member.
+// The Pod of a member: its metadata, its spec, and the hashes of both. container.ts has its container.
+import type {
+  V1Container,
+  V1PodSpec,
+  V1Toleration,
+  V1TopologySpreadConstraint,
+  V1Volume,
+} from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
-import { annotations, labels } from '../../../crd/labels.ts';
-import type { Pod } from '../../../kube/objects.ts';
-import type { ContainerInput } from './container.ts';
-import { hashesOf } from './hashes.ts';
-import { ownedMetadata } from './metadata.ts';
-import { memberLabels, type ClusterName, type Role } from './names.ts';
-import { podSpec } from './pod-spec.ts';
-import { tlsNotes, type Authorities } from './tls.ts';
-import { userFields, withInherited, type UserFields } from './user-fields.ts';
-import { imagesNote } from './written-images.ts';
+import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
+import { podSecurity } from '../../../crd/pod-security.ts';
+import { minorOf } from '../../../etcd/versions.ts';
+import type { Pod, Raw } from '../../../kube/objects.ts';
+import type { Settings } from '../../../process/settings.ts';
+import { hash } from '../../../values/hash.ts';
+import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
+import { parseQuantity } from '../../../values/quantity.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { desiredContainer, imagesNote, volumeName, type ContainerInput } from './container.ts';
+import { memberLabels, peersService, type ClusterName, type Role } from './names.ts';
+import { memberSelector } from './services.ts';
+import { tlsNotes, tlsVolumes, type Authorities, type PodTLS } from './tls.ts';
+import { ownedMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
 
 export interface PodInput extends ContainerInput {
   readonly role: Role;
@@ -46,3 +57,142 @@ export function desiredPod(input: PodInput): Pod {
 /** Labels and annotations that the spec sets on Pods, new and existing ones. */
 export const userFieldsOfPod = (cluster: ClusterName, { pod }: EtcdClusterSpec): UserFields =>
   withInherited(cluster, userFields(pod?.labels, pod?.annotations));
+
+export function podSpec(input: ContainerInput): Raw<V1PodSpec> {
+  const { cluster, spec, settings, member } = input;
+  const pod = spec.pod ?? {};
+  return withoutUndefined<Raw<V1PodSpec>>({
+    containers: [desiredContainer(input)],
+    volumes: [volume(spec, member), ...tlsVolumes(cluster.name, input.tls).map((each) => each.volume)],
+    // Together these fields give the Pod its full DNS name, also in its own /etc/hosts.
+    hostname: member,
+    subdomain: peersService(cluster.name),
+    setHostnameAsFQDN: false,
+    // The names of peers have four dots. Kubernetes sets ndots to 5, so DNS would first try each search domain, also those of the node.
+    dnsConfig: { options: [{ name: 'ndots', value: '2' }] },
+    readinessGates: [{ conditionType: inQuorumGate }],
+    restartPolicy: 'Always',
+    terminationGracePeriodSeconds: pod.terminationGracePeriodSeconds ?? 30,
+    ...commonPodFields(spec, settings),
+    affinity: pod.affinity,
+    nodeSelector: pod.nodeSelector,
+    topologySpreadConstraints: spread(cluster, pod.topologySpreadConstraints),
+    schedulerName: pod.schedulerName,
+  });
+}
+
+/** Fields of every Pod that runs an image of etcd. */
+export function commonPodFields(spec: EtcdClusterSpec, settings: Settings): Omit<Raw<V1PodSpec>, 'containers'> {
+  const pod = spec.pod ?? {};
+  return withoutUndefined<Omit<Raw<V1PodSpec>, 'containers'>>({
+    // Kubernetes would add variables for Services in the namespace, and etcd reads all variables that begin with ETCD_.
+    enableServiceLinks: false,
+    automountServiceAccountToken: false,
+    serviceAccountName: pod.serviceAccountName,
+    imagePullSecrets: pullSecrets(spec, settings.etcdImagePullSecrets),
+    securityContext: podSecurity(spec),
+    tolerations: [...nodeTrouble, ...(pod.tolerations ?? [])],
+    priorityClassName: pod.priorityClassName,
+    runtimeClassName: pod.runtimeClassName,
+  });
+}
+
+function volume({ storage }: EtcdClusterSpec, member: string): Raw<V1Volume> {
+  if (storage.medium === 'Memory') {
+    return { name: volumeName, emptyDir: { medium: 'Memory', sizeLimit: storage.size } };
+  }
+  return { name: volumeName, persistentVolumeClaim: { claimName: member } };
+}
+
+function pullSecrets({ image }: EtcdClusterSpec, ofOperator: readonly string[]): { name: string }[] | undefined {
+  const secrets = image.pullSecrets ?? ofOperator.map((name) => ({ name }));
+  return secrets.length === 0 ? undefined : secrets;
+}
+
+/** Without a time limit: only the operator decides when it replaces a member on a failed node. */
+const nodeTrouble: readonly Raw<V1Toleration>[] = ['not-ready', 'unreachable'].map((trouble) => ({
+  key: `node.kubernetes.io/${trouble}`,
+  operator: 'Exists',
+  effect: 'NoExecute',
+}));
+
+type Spread = Raw<V1TopologySpreadConstraint>;
+
+/** Adds a selector where the user gave none: such a constraint would have no effect. */
+function spread(cluster: ClusterName, given: readonly Spread[] | undefined): Spread[] {
+  const labelSelector = { matchLabels: memberSelector(cluster) };
+  return (given ?? defaultSpread).map((constraint) => ({ labelSelector, ...constraint }));
+}
+
+/** Not required, so that a cluster also works with fewer nodes than members. */
+const defaultSpread: readonly Spread[] = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map(
+  (topologyKey) => ({ maxSkew: 1, topologyKey, whenUnsatisfiable: 'ScheduleAnyway' }),
+);
+
+// Two hashes on each Pod show what the Pod was made from. If `pod` differs from today's hash, the operator must replace the Pod. If only
+// `image` differs, the operator changes the image of the running Pod. Both cover the whole Pod, so they notice every change: of the spec, of
+// the settings, and of a new version of the operator.
+
+export interface Hashes {
+  readonly pod: string;
+  readonly image: string;
+}
+
+export const hashesOf = (spec: EtcdClusterSpec, settings: Settings, version: string, tls?: PodTLS): Hashes =>
+  tls === undefined
+    ? withoutTLS(settings)(spec, version)
+    : withTLS(settings)(spec, JSON.stringify({ version, tls } satisfies SecureInput));
+
+const withoutTLS = oncePerObject((settings: Settings) =>
+  oncePerKey((spec: EtcdClusterSpec, version: string) => computed(spec, settings, { version })),
+);
+
+const withTLS = oncePerObject((settings: Settings) =>
+  oncePerKey((spec: EtcdClusterSpec, input: string) => computed(spec, settings, JSON.parse(input))),
+);
+
+interface SecureInput {
+  readonly version: string;
+  readonly tls?: PodTLS;
+}
+
+function computed(spec: EtcdClusterSpec, settings: Settings, { version, tls }: SecureInput): Hashes {
+  if (minorOf(version) === undefined) return unknown;
+  const made = podSpec({ ...anyMember, spec, settings, version, tls });
+  const images = made.containers.map(({ image }) => image);
+  // These settings are in the ticket, under names that differ between versions. So the hash has them as they are in the spec.
+  const { etcd, integrity } = spec;
+  const { onCorruption: _, ...checks } = integrity;
+  const ofTickets = { extraArgs: etcd.extraArgs, integrity: checks, trust: tls?.trust };
+  return { pod: hash({ ...withoutImages(made), ...ofTickets }), image: hash({ version, images }) };
+}
+
+/** A PVC keeps its class, and its size never shrinks. So a new member with another hash gets another PVC. */
+export const storageHash = ({ storage: { size, storageClassName } }: EtcdClusterSpec): string =>
+  hash({ ...amounts({ size }), storageClassName });
+
+/** This operator does not know how a Pod of an unknown version looks. */
+const unknown: Hashes = { pod: '', image: '' };
+
+/** The hashes are the same for all members. */
+const anyMember = { cluster: { namespace: '', name: '', uid: '', domain: '' }, member: '' };
+
+/** Another order of arguments and another unit of an amount are no change. */
+const withoutImages = (made: Raw<V1PodSpec>): object => ({
+  ...made,
+  containers: made.containers.map(normalized),
+  volumes: made.volumes?.map((each) => ({ ...each, emptyDir: each.emptyDir && { ...each.emptyDir, ...sizeOf(each) } })),
+});
+
+function normalized(container: Raw<V1Container>): object {
+  const { image: _, args = [], resources, ...rest } = container;
+  const { requests, limits } = resources ?? {};
+  return { ...rest, args: [...args].sort(), requests: amounts(requests), limits: amounts(limits) };
+}
+
+const sizeOf = ({ emptyDir }: Raw<V1Volume>): object => amounts({ sizeLimit: emptyDir?.sizeLimit ?? '' });
+
+const amounts = (quantities: Readonly<Record<string, string>> = {}): object =>
+  Object.fromEntries(
+    Object.entries(quantities).map(([name, quantity]) => [name, String(parseQuantity(quantity) ?? quantity)]),
+  );

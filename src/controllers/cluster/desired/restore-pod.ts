@@ -1,24 +1,22 @@
 // The Pod that gives the first member its data. Its containers run one after another: agents get a snapshot, from a store or from an old member.
 // Etcd's own tool makes the data directory, and an agent puts the directory in its place. Pure.
-import type { V1Container, V1PodSpec, V1Volume } from '@kubernetes/client-node';
-import { identitiesFolder, type FetchTask } from '../../../agent/task.ts';
+import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
+import { identitiesFolder, survivorFolder, type FetchTask, type Task } from '../../../agent/task.ts';
 import type { Destination } from '../../../crd/destination.ts';
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { Restore } from '../../../crd/restore.ts';
-import { restoreCommand } from '../../../etcd/restore.ts';
+import { forcedCommand, restoreCommand, type RestoreCommand } from '../../../etcd/restore.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { mountsOf, secret, type Program } from '../../agent-container.ts';
-import { dataPath, quotaOf } from './arguments.ts';
-import { ownedMetadata } from './metadata.ts';
+import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-container.ts';
+import { dataPath, quotaOf, volumePath } from './arguments.ts';
+import { desiredContainer, volumeName, type ContainerInput } from './container.ts';
 import { restorePodName } from './names.ts';
-import { podSpec } from './pod-spec.ts';
-import { userFieldsOfPod } from './pod.ts';
-import { agentOf, data, etcdContainerOf, folderOf, type RestoringInput } from './restore-containers.ts';
-import { copyOf, survivorContainers, survivorData, survivorMount, survivorVolume } from './survivor.ts';
+import { podSpec, userFieldsOfPod } from './pod.ts';
 import { wantedTLS } from './tls.ts';
+import { ownedMetadata } from './user-fields.ts';
 
 /** The names of the containers, in their order. */
 export const restoreSteps = ['fetch', 'copy', 'etcd', 'save', 'restore', 'finish'] as const;
@@ -163,3 +161,72 @@ function finishContainer(input: RestorePodInput): Raw<V1Container> {
 
 const readingContainer = (input: RestoringInput): Raw<V1Container> =>
   agentOf(input, readingStep, { kind: 'ReadLog', from: survivorData }, [{ ...survivorMount, name: data.name }]);
+
+// The containers that every restore needs, wherever the data comes from.
+
+export interface RestoringInput extends ContainerInput {
+  /** The cluster token. Each choice of first members has another one. */
+  readonly token: string;
+  readonly program: Program;
+}
+
+/** The volume of the member that gets the data. */
+const data: V1VolumeMount = { name: volumeName, mountPath: volumePath };
+
+const folderOf = ({ token }: Pick<RestoringInput, 'token'>): string => `${volumePath}/restore-${token}`;
+
+const agentOf = (
+  { program, spec }: RestoringInput,
+  name: string,
+  task: Task,
+  mounts: readonly V1VolumeMount[],
+): Raw<V1Container> => agentContainerOf({ name, program, spec, settings: spec.backup?.agent ?? {}, task, mounts });
+
+/** A program of the etcd image. With the resources of the member, so that the member finds room on the same node. */
+function etcdContainerOf(
+  input: RestoringInput,
+  name: string,
+  { program, args, variables }: Omit<RestoreCommand, 'program'> & { readonly program: string },
+): Raw<V1Container> {
+  const { image, imagePullPolicy, resources, securityContext, terminationMessagePolicy } = desiredContainer(input);
+  return withoutUndefined<Raw<V1Container>>({
+    name,
+    image,
+    imagePullPolicy,
+    command: [`/usr/local/bin/${program}`],
+    args: [...args],
+    env: Object.entries(variables).map(([key, value]) => ({ name: key, value })),
+    resources,
+    securityContext,
+    terminationMessagePolicy,
+    volumeMounts: [data],
+  });
+}
+
+// How a new member gets the data of an old one, after the cluster has lost its quorum: an agent copies the data, etcd starts alone on the copy,
+// and an agent saves a snapshot of it. The old volume is mounted read-only.
+
+/** The data directory of the old member. */
+const survivorData = dataPath.replace(volumePath, survivorFolder);
+
+const survivorMount: Raw<V1VolumeMount> = { name: 'survivor', mountPath: survivorFolder, readOnly: true };
+
+/** Not read-only for the node: a file system that was not unmounted cannot be mounted then. */
+const survivorVolume = (member: string): Raw<V1Volume> => ({
+  name: survivorMount.name,
+  persistentVolumeClaim: { claimName: member },
+});
+
+const copyOf = ({ token }: Pick<RestoringInput, 'token'>): string => `${volumePath}/copy-${token}`;
+
+function survivorContainers(input: RestoringInput): readonly Raw<V1Container>[] {
+  const volume = { folder: folderOf(input), dataDir: dataPath };
+  const copy = copyOf(input);
+  const alone = { program: 'etcd', ...forcedCommand({ name: input.member, copy }) };
+  return [
+    agentOf(input, 'copy', { kind: 'Copy', ...volume, from: survivorData, copy }, [data, survivorMount]),
+    // With this policy, the next container does not wait for the end of this one.
+    { ...etcdContainerOf(input, 'etcd', alone), restartPolicy: 'Always' },
+    agentOf(input, 'save', { kind: 'Save', ...volume, copy }, [data]),
+  ];
+}

@@ -5,9 +5,8 @@ import { labels } from '../../../crd/labels.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
 import type { Service } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { ownedMetadata } from './metadata.ts';
 import { clientService, clusterLabels, memberLabels, peersService, type ClusterName, type Role } from './names.ts';
-import { userFields, withInherited, type UserFields } from './user-fields.ts';
+import { ownedMetadata, userFields, withInherited, type UserFields } from './user-fields.ts';
 
 export interface ServicesInput {
   readonly cluster: ClusterName;

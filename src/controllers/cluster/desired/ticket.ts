@@ -1,8 +1,8 @@
 // The ticket of a member: a ConfigMap with the first settings of etcd. The kubelet starts the container only when the ticket exists.
 import { ticketKeys, ticketVariables, voidedTicket as voided, type Ticket } from '../../../etcd/ticket.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
-import { ownedMetadata } from './metadata.ts';
 import { memberLabels, memberOfPeerURL, peerURL, ticketName, type ClusterName } from './names.ts';
+import { ownedMetadata } from './user-fields.ts';
 
 interface TicketOf {
   readonly cluster: ClusterName;

@@ -1,11 +1,14 @@
-// Labels, annotations and fields that the spec sets on an object. An annotation of the object has their names: so the operator can remove
-// what the spec no longer sets. Server-side apply does not do that for fields of the first POST.
+// The metadata that the spec sets on objects, and whether a live object is as desired.
+import { apiVersion, etcdClusters } from '../../../crd/kinds.ts';
 import { annotations } from '../../../crd/labels.ts';
 import { isReservedAnnotation, isReservedLabel } from '../../../crd/patterns.ts';
 import type { Patch } from '../../../kube/kube.ts';
 import type { KubeObject, ObjectMeta } from '../../../kube/objects.ts';
-import { matchesDesired } from './matches-desired.ts';
+import { parseQuantity } from '../../../values/quantity.ts';
 import type { ClusterName } from './names.ts';
+
+// Labels, annotations and fields that the spec sets on an object. An annotation of the object has their names: so the operator can remove
+// what the spec no longer sets. Server-side apply does not do that for fields of the first POST.
 
 type Names = Readonly<Record<string, string>>;
 
@@ -101,3 +104,87 @@ const kinds = ['labels', 'annotations', 'fields'] as const satisfies readonly (k
 
 const pick = (all: Names, isFree: (name: string) => boolean): Names =>
   Object.fromEntries(Object.entries(all).filter(([name]) => isFree(name)));
+
+// The metadata that all objects of the operator have, except PVCs.
+
+/** Kubernetes deletes the object together with the EtcdCluster. PVCs must not have this. */
+export const ownerReferences = (cluster: ClusterName): NonNullable<ObjectMeta['ownerReferences']> => [
+  {
+    apiVersion,
+    kind: etcdClusters.kind,
+    name: cluster.name,
+    uid: cluster.uid,
+    controller: true,
+    blockOwnerDeletion: true,
+  },
+];
+
+/** `given`: labels and annotations from the spec. By default those that all objects get. */
+export function ownedMetadata(
+  cluster: ClusterName,
+  name: string,
+  labels: Readonly<Record<string, string>>,
+  given = withInherited(cluster),
+): ObjectMeta {
+  const annotations = { ...given.annotations, ...fieldNamesNote(given) };
+  return {
+    name,
+    namespace: cluster.namespace,
+    labels: { ...given.labels, ...labels },
+    ownerReferences: ownerReferences(cluster),
+    ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
+  };
+}
+
+// Whether a live object is already as desired. Fields that the API server or others added are no difference.
+
+/** True if `live` has the value of every field that `desired` sets. */
+export function matchesDesired(live: unknown, desired: unknown): boolean {
+  return fieldMatches(live, desired, []);
+}
+
+type Path = readonly string[];
+
+function fieldMatches(live: unknown, desired: unknown, path: Path): boolean {
+  if (isAbsent(desired)) return true;
+  if (Array.isArray(desired)) return Array.isArray(live) ? listMatches(live, desired, path) : desired.length === 0;
+  if (isObject(desired)) return objectMatches(live, desired, path);
+  return live === desired || sameAmount(live, desired, path);
+}
+
+function objectMatches(live: unknown, desired: Fields, path: Path): boolean {
+  if (!isObject(live)) return isAbsent(live) && Object.keys(desired).length === 0;
+  // A selector with an additional label selects other Pods.
+  if (path.includes('selector') && Object.keys(live).some((key) => isAbsent(desired[key]))) return false;
+  return Object.entries(desired).every(([key, value]) => fieldMatches(live[key], value, [...path, key]));
+}
+
+/** Finds items by their key, because others can add items. Without a key, the order counts. */
+function listMatches(live: readonly unknown[], desired: readonly unknown[], path: Path): boolean {
+  if (!desired.every(isObject)) {
+    return live.length === desired.length && desired.every((item, index) => fieldMatches(live[index], item, path));
+  }
+  const key = listKeys.find((key) => desired.every((item) => item[key] !== undefined));
+  return desired.every((item, index) => {
+    const match = key === undefined ? live[index] : live.find((other) => isObject(other) && other[key] === item[key]);
+    return match !== undefined && fieldMatches(match, item, path);
+  });
+}
+
+const listKeys = ['name', 'port', 'type', 'conditionType', 'topologyKey'];
+
+/** The API server changes how quantities are written: `1024Mi` becomes `1Gi`. */
+function sameAmount(live: unknown, desired: unknown, path: Path): boolean {
+  if (!path.some((key) => quantityFields.includes(key)) || !isAmount(live) || !isAmount(desired)) return false;
+  const amount = parseQuantity(desired);
+  return amount !== undefined && amount === parseQuantity(live);
+}
+
+const quantityFields = ['requests', 'limits', 'sizeLimit'];
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const isAbsent = (value: unknown): value is undefined | null => value === undefined || value === null;
+const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+const isAmount = (value: unknown): value is string | number => typeof value === 'string' || typeof value === 'number';

@@ -1,9 +1,9 @@
 // Voters that leave because of their data, and who joins meanwhile. The rules for members share these conditions. Pure.
-import { isDatabaseSmall, isLedWrongly, isUndecided, outvoted, unwellBeside } from '../assess/corruption.ts';
+import { oncePerObject } from '../../../values/memo.ts';
+import { isDatabaseSmall, isLedWrongly, isUndecided, outvoted, unwellBeside } from '../assess/comparison.ts';
 import { canHandOver, isHealthy, isVoter, leaderOf } from '../assess/members.ts';
 import { newcomers } from '../assess/newcomers.ts';
-import { acceptedTasks } from '../assess/tasks.ts';
-import { oncePerObject } from '../../../values/memo.ts';
+import { acceptedTasks } from '../assess/wanted.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 

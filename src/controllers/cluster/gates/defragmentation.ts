@@ -15,10 +15,10 @@ import {
   voterCount,
   whyNoLeader,
 } from '../assess/members.ts';
-import { acceptedTasks } from '../assess/tasks.ts';
+import { acceptedTasks } from '../assess/wanted.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { latchStep } from '../steps/latch.ts';
+import { latchStep } from '../steps/claim.ts';
 import type { Step } from '../steps/step.ts';
 import { handOverBefore } from './handover.ts';
 import { actIfAny, wait, type Verdict } from './rule.ts';

@@ -1,10 +1,9 @@
 // Which members can take over leadership, and the transfer before the leader leaves or restarts. Pure.
 import { caughtUp } from '../assess/down.ts';
-import { canHandOver, isHealthy, lagOf, leaderOf } from '../assess/members.ts';
-import { isOnCordonedNode } from '../assess/nodes.ts';
+import { canHandOver, isHealthy, isOnCordonedNode, lagOf, leaderOf } from '../assess/members.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { moveLeaderTo } from '../steps/membership.ts';
+import { moveLeaderTo } from '../steps/etcd.ts';
 import { stayingVoters } from './leaving.ts';
 import { act, type Act } from './rule.ts';
 

@@ -1,9 +1,14 @@
 // What to wait for before a member stops for another image. The operator pulls each image on the member's node, and checks
 // its version, before that.
 // Danger avoided: a slow registry, or a tag with another etcd version, costs redundancy. Pure.
+import { olderFirst } from '../../../etcd/upgrade-path.ts';
+import { minorOf } from '../../../etcd/versions.ts';
 import { listedShortly } from '../../../values/sentence.ts';
 import { healthyVoters, isVoter, namesOf, voterCount } from '../assess/members.ts';
-import { isChecked, isOfToday, noRoomMs, whyUncheckable } from '../assess/new-images.ts';
+import { pathNow } from '../assess/upgrade-path.ts';
+import { desiredImage } from '../desired/container.ts';
+import { imagePodHash } from '../desired/image-pod.ts';
+import { hashesOf } from '../desired/pod.ts';
 import type { ImageFacts } from '../observed/image-pod.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -74,3 +79,56 @@ function troubleOf({ image, version, says, trouble }: ImageFacts): string | unde
   if (says === undefined || says === version) return says === undefined ? trouble : undefined;
   return says === '' ? `${image} reports no etcd version` : `${image} contains etcd ${says}`;
 }
+
+// The images that members are about to run, and whether a Pod on the member's node has checked them.
+
+/**
+ * Versions that the member is about to run with another image, the next version first. Versions that only a newer
+ * operator knows are left out.
+ */
+export function versionsToCome(o: Observed, { listed: as, latch, pod }: Member): readonly string[] {
+  if (as?.isLearner !== false || pod === undefined || latch.version === undefined) return [];
+  const versions = pathNow(o)?.path ?? [latch.version];
+  const imageOf = (version: string) => hashesOf(o.cluster.spec, o.settings, version).image;
+  return versions.filter((version) => minorOf(version) !== undefined && imageOf(version) !== pod.imageHash);
+}
+
+/** The image Pod checks what the member is about to run. */
+export function isOfToday(o: Observed, m: Member): boolean {
+  const { imagePod } = m;
+  const versions = versionsToCome(o, m);
+  if (imagePod === undefined || versions.length === 0) return false;
+  const isSameSpec = imagePod.podHash === imagePodHash(o.cluster.spec, o.settings, versions);
+  return isSameSpec && versions.every((version) => imageOf(o, m, version) !== undefined);
+}
+
+const imageOf = (
+  { cluster: { spec }, settings }: Observed,
+  { imagePod }: Member,
+  version: string,
+): ImageFacts | undefined => imagePod?.images.find(({ image }) => image === desiredImage({ spec, settings, version }));
+
+/** All images are there, and each contains the version of its tag. */
+export const isChecked = (o: Observed, m: Member): boolean =>
+  versionsToCome(o, m).every((version) => isOfToday(o, m) && imageOf(o, m, version)?.says === version);
+
+/**
+ * Why no Pod can check the images on the node of the member: Kubernetes refuses the Pod, or the node has had no room for
+ * 30 s. The first member that restarts is then the trial. Undefined also where a failed trial costs too much: for the
+ * only voter, and for a downgrade.
+ */
+export const whyUncheckable = (o: Observed, m: Member): string | undefined =>
+  voterCount(o) === 1 || isOnWayDown(o, m) ? undefined : (whyRefused(o, m) ?? whyNoRoom(o, m));
+
+function whyRefused({ earlier, cluster }: Observed, { imagePod }: Member): string | undefined {
+  const refused = earlier?.imagePodsRefused;
+  return imagePod === undefined && refused?.generation === cluster.metadata?.generation ? refused?.message : undefined;
+}
+
+const whyNoRoom = ({ now }: Observed, { imagePod }: Member): string | undefined =>
+  imagePod?.hasNoRoom === true && now - imagePod.triedSince >= noRoomMs ? imagePod.failed : undefined;
+
+const isOnWayDown = (o: Observed, m: Member): boolean =>
+  versionsToCome(o, m).some((version) => olderFirst(version, m.latch.version ?? version) < 0);
+
+export const noRoomMs = 30_000;

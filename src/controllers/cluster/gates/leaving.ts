@@ -3,17 +3,23 @@ import { replaceAfterMs } from '../../../crd/recovery.ts';
 import { oncePerObject } from '../../../values/memo.ts';
 import { whyDiskLost, whyLost } from '../assess/data.ts';
 import { isAnnouncing, isDown, isStuck } from '../assess/down.ts';
-import { specProblems, wantedSize } from '../assess/effective-spec.ts';
 import { isInMemory, isLeavingMemory } from '../assess/medium.ts';
-import { isHealthy, isLearner, isVoter, leaderOf, neverJoined, voterCount } from '../assess/members.ts';
-import { newcomers } from '../assess/newcomers.ts';
-import { isOnCordonedNode } from '../assess/nodes.ts';
 import {
-  isReplacedForQuota,
+  isHealthy,
+  isLearner,
+  isOnCordonedNode,
+  isVoter,
+  leaderOf,
+  neverJoined,
+  voterCount,
+} from '../assess/members.ts';
+import { newcomers } from '../assess/newcomers.ts';
+import {
   growsWithRestart,
   isBehind,
   isOutdated,
   isPostponed,
+  isReplacedForQuota,
   needsNewPod,
 } from '../assess/outdated.ts';
 import { whoAsks } from '../assess/restart.ts';
@@ -21,7 +27,7 @@ import { downStreak, seenFor, seenSince, stuckStreak } from '../assess/streaks.t
 import { trialOf } from '../assess/trial.ts';
 import { isDowngrading, pathNow, versionsOf } from '../assess/upgrade-path.ts';
 import { awaitsKubelet, growthInWords, whyMoved } from '../assess/volumes.ts';
-import { closedNow } from '../assess/windows.ts';
+import { closedNow, specProblems, wantedSize } from '../assess/wanted.ts';
 import type { Removal } from '../observed/latch.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';

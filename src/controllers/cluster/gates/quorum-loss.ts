@@ -1,6 +1,6 @@
 // After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
-import { etcdOperations, apiVersion } from '../../../crd/kinds.ts';
 import type { EtcdOperationSpec } from '../../../crd/etcdoperation.ts';
+import { apiVersion, etcdOperations } from '../../../crd/kinds.ts';
 import { whyNotRecovered, type DataLeft, type RecoveryAsked } from '../../../crd/recovery.ts';
 import type { Restore } from '../../../crd/restore.ts';
 import { durationMs } from '../../../values/duration.ts';
@@ -9,7 +9,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clusterName } from '../assess/identity.ts';
 import { presumedVoters } from '../assess/members.ts';
 import { dataLeft, isLeaderless } from '../assess/survivor.ts';
-import { acceptedTasks } from '../assess/tasks.ts';
+import { acceptedTasks } from '../assess/wanted.ts';
 import { isDoubted } from '../observed/latch.ts';
 import type { Observed } from '../observed/observed.ts';
 

@@ -13,13 +13,12 @@ import type { Latch } from '../observed/latch.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { RestorePodFacts, RestoreSource } from '../observed/restore.ts';
+import { latchStep } from '../steps/claim.ts';
 import type { Bootstrap } from '../steps/cluster.ts';
-import { latchStep } from '../steps/latch.ts';
-import { deleteRestorePod } from '../steps/restore-pod.ts';
-import { kubectl } from './kubectl.ts';
-import type { Lacks } from './needs.ts';
-import { act, actIfAny, stalled, wait, waitUntil, type Held, type Verdict } from './rule.ts';
-import { whyPodsStay } from './terminating-pods.ts';
+import { deleteRestorePod } from '../steps/other-pods.ts';
+import { kubectl } from './commands.ts';
+import { act, actIfAny, stalled, wait, waitUntil, type Held, type Lacks, type Verdict } from './rule.ts';
+import { whyPodsStay } from './terminating.ts';
 
 /** What a restore is for. */
 export interface Purpose {

@@ -6,20 +6,34 @@
 //   3.6.
 // - A member with a version below the cluster version ends with a panic.
 // - No empty member can join while a downgrade is enabled.
+import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
 import { isMinorAbove, olderFirst } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
+import { hash } from '../../../values/hash.ts';
 import { oncePerObject } from '../../../values/memo.ts';
-import { answerOf, healthyVoters, leaderOf, voters, namesOf } from '../assess/members.ts';
-import { clusterVersionOf, hasSnapshot } from '../assess/raft-snapshots.ts';
-import { downgradeTo, pathInWords, pathNow, type UpgradePath } from '../assess/upgrade-path.ts';
+import { withFullStop } from '../../../values/sentence.ts';
+import { clusterName } from '../assess/identity.ts';
+import { answerOf, healthyVoters, leaderOf, namesOf, voters } from '../assess/members.ts';
+import {
+  clusterVersionOf,
+  downgradeTo,
+  hasSnapshot,
+  pathInWords,
+  pathNow,
+  versionsOf,
+  type UpgradePath,
+} from '../assess/upgrade-path.ts';
+import { clusterLabels, type ClusterName } from '../desired/names.ts';
+import { withInherited } from '../desired/user-fields.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { latchStep } from '../steps/latch.ts';
+import type { VersionSnapshot } from '../observed/snapshots.ts';
+import { latchStep } from '../steps/claim.ts';
 import type { Step } from '../steps/step.ts';
 import { snapshotCountOf } from '../steps/ticket.ts';
 import { imageGate } from './images.ts';
-import { act, actIfAny, wait, type Verdict } from './rule.ts';
-import { snapshotGate } from './snapshot-gate.ts';
+import { act, actIfAny, stalled, wait, type Verdict } from './rule.ts';
 
 /** The version that a member can be changed to now. */
 export const versionAllowedNow = (o: Observed, m: Member): string | undefined => {
@@ -172,4 +186,81 @@ function forgetSnapshots(o: Observed, to: string): Verdict | undefined {
     `The operator notes that the raft snapshots of ${namesOf(proven)} no longer count: etcd ${minor(to)} will write to the log.`,
     proven.flatMap((m) => latchStep(m, { raftSnapshot: 'none' })),
   );
+}
+
+// A snapshot before the version changes: only before the first member changes, and before etcd enables a downgrade.
+// Danger avoided: the change damages the data, and the last snapshot is from last week.
+
+/** What to do or to wait for. Undefined: the snapshot is complete, not wanted, or too late. */
+export const snapshotGate: (o: Observed) => Verdict | undefined = oncePerObject((o) => {
+  const path = pathNow(o);
+  if (path === undefined || !isWanted(o) || hasBegun(o)) return undefined;
+  const { versionSnapshot: last } = o;
+  if (last === undefined || isTooOld(o, last)) return create(o, path);
+  return last.state === 'complete' ? undefined : waitForSnapshot(path, last);
+});
+
+function isWanted({ cluster: { spec } }: Observed): boolean {
+  const { snapshotBefore } = spec.rollout;
+  return snapshotBefore === 'Always' || (snapshotBefore === 'IfDestination' && spec.backup?.destination !== undefined);
+}
+
+/** Members with different versions must not wait for a store. */
+const hasBegun = (o: Observed): boolean =>
+  downgradeTo(o) !== undefined || new Set(voters(o).flatMap(versionsOf)).size > 1;
+
+/** The rollout was paused after the snapshot, for example. Or the snapshot has failed for good. */
+const isTooOld = ({ now }: Observed, { state, completedAt = now }: VersionSnapshot): boolean =>
+  state === 'over' || now - completedAt > dayMs;
+
+const dayMs = 86_400_000;
+
+function create(o: Observed, path: UpgradePath): Verdict {
+  const [cluster, last] = [clusterName(o), o.versionSnapshot];
+  const noted = last === undefined ? o.cluster.status?.rollout?.snapshot : undefined;
+  const name = noted ?? versionSnapshotName(cluster, [o.cluster.metadata?.generation, last?.name]);
+  const snapshot = desiredVersionSnapshot(cluster, name);
+  return act('CreatingSnapshot', `${pathInWords(path)}. Before that, the operator takes a snapshot.`, [
+    { kind: 'CreateSnapshot', snapshot },
+  ]);
+}
+
+function waitForSnapshot({ from, path }: UpgradePath, { name, trouble }: VersionSnapshot): Verdict {
+  const next = `etcd then changes to ${path[0] ?? ''}.`;
+  if (trouble === undefined)
+    return wait('WaitingForBackup', `etcd stays at ${from} until EtcdSnapshot ${name} is complete.`, { next });
+  const message = `etcd stays at ${from}, because its snapshot is not complete. ${withFullStop(trouble.words)}`;
+  const action = `Fix the cause: see EtcdSnapshot ${name}. To continue without a snapshot, set \`spec.rollout.snapshotBefore\` to Never.`;
+  return trouble.needsPerson
+    ? stalled('BackupFailed', message, { next, action })
+    : wait('WaitingForBackup', message, { next, action });
+}
+
+/** The name follows from the change. So an operator that stopped and the next one create the same snapshot. */
+const versionSnapshotName = ({ name, uid }: ClusterName, change: readonly unknown[]): string =>
+  `${name}-before-${hash([uid, ...change]).slice(0, 5)}`;
+
+/**
+ * Without an owner: the snapshot outlives its cluster. So it has no label by which another tool would delete it. The destination and the
+ * recipients are those of the cluster.
+ */
+function desiredVersionSnapshot(cluster: ClusterName, name: string): EtcdSnapshot {
+  const { labels, annotations } = withInherited(cluster);
+  const kept = Object.entries(labels).filter(([label]) => !isReservedLabelOnClaims(label));
+  return {
+    metadata: {
+      name,
+      namespace: cluster.namespace,
+      labels: { ...Object.fromEntries(kept), ...clusterLabels(cluster) },
+      annotations: { ...annotations },
+    },
+    spec: {
+      clusterName: cluster.name,
+      compression: 'Zstd',
+      verify: 'Checksum',
+      timeout: '24h',
+      ignoreAlarms: false,
+      deletionPolicy: 'Retain',
+    },
+  };
 }

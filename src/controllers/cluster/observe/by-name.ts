@@ -1,7 +1,9 @@
-// Reads after the labelled objects are known: volumes, nodes, classes, the admission policy, schedules, and missing PVCs and Pods.
+// Reads after the labelled objects are known: volumes, nodes, classes, the admission policy, schedules, snapshots, and missing PVCs and Pods.
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
-import { protectionPolicy } from '../../../crd/labels.ts';
+import { labels, protectionPolicy } from '../../../crd/labels.ts';
+import type { Restore } from '../../../crd/restore.ts';
 import { KubeError } from '../../../errors.ts';
 import { orAbsent, orUnknown } from '../../../kube/absent.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
@@ -11,6 +13,8 @@ import {
   nodes,
   storageClasses,
   volumes,
+  type AdmissionPolicy,
+  type AdmissionPolicyBinding,
   type Claim,
   type Kind,
   type KubeObject,
@@ -18,14 +22,14 @@ import {
   type Pod,
   type StorageClass,
 } from '../../../kube/objects.ts';
-import type { VolumeFound } from '../observed/claim.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { programOf, type AgentSource } from '../../agent-program.ts';
+import { classFacts, type ClassFacts, type VolumeFound } from '../observed/claim.ts';
 import type { Logs, LogsOfPod } from '../observed/image-pod.ts';
 import { nodeFacts, type NeededOfNode, type NodeFacts } from '../observed/node.ts';
 import type { Observed } from '../observed/observed.ts';
-import { protectionOf } from '../observed/protection.ts';
-import { scheduleFacts, type ScheduleFacts } from '../observed/schedule.ts';
-import { classFacts, type ClassFacts } from '../observed/storage-class.ts';
-import { versionSnapshotOf } from '../observed/version-snapshot.ts';
+import { isOld, lastResort, locationOf, newestGood, type RestoreSource } from '../observed/restore.ts';
+import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
 
 export interface Around {
   /** By name. Without those that the operator is not allowed to read. */
@@ -160,3 +164,74 @@ async function byName<T>(
 
 const mapped = <T, U>(all: Readonly<Record<string, T>>, map: (value: T) => U): Record<string, U> =>
   Object.fromEntries(Object.entries(all).map(([name, value]) => [name, map(value)]));
+
+/** Undefined: the operator is not allowed to read them. A binding that only warns or audits refuses nothing. */
+export function protectionOf(
+  policies: readonly AdmissionPolicy[] | undefined,
+  bindings: readonly AdmissionPolicyBinding[] | undefined,
+): NonNullable<Observed['protection']> {
+  if (policies?.length === 0 || bindings?.length === 0) return 'absent';
+  if (policies === undefined || bindings === undefined) return 'unknown';
+  const names = policies.map(({ metadata }) => metadata?.name);
+  const isEnforced = bindings.some(
+    ({ spec }) => names.includes(spec?.policyName) && (spec?.validationActions ?? []).includes('Deny'),
+  );
+  return isEnforced ? 'enforced' : 'absent';
+}
+
+// Reads what a new cluster is restored from. The operator does not watch snapshots for this, so each look reads again.
+
+/** Undefined if no data is to be restored. */
+export async function observeRestore(
+  kube: Kube,
+  agents: AgentSource,
+  { metadata, spec, status }: EtcdCluster,
+): Promise<RestoreSource | undefined> {
+  const restore = restoreIn(spec, status);
+  if (restore === undefined && !isWithoutQuorum(status)) return undefined;
+  const namespace = metadata?.namespace ?? '';
+  const [program, source, snapshots] = await Promise.all([
+    programOf(kube, agents),
+    restore && (restore.location === undefined ? findSource(kube, namespace, restore) : { location: restore.location }),
+    status && isAllLost(status) ? orUnknown(kube.list(etcdSnapshots, { namespace })) : undefined,
+  ]);
+  return withoutUndefined<RestoreSource>({ program, ...source, ...(snapshots && bestOf(snapshots.items, status)) });
+}
+
+function bestOf(snapshots: readonly EtcdSnapshot[], status: EtcdCluster['status']): RestoreSource {
+  const best = lastResort(snapshots, status);
+  const isOldOne = best !== 'None' && isOld(snapshots, best, status ?? {});
+  return { lastResort: best, ...(isOldOne ? { isLastResortOld: true } : {}) };
+}
+
+/** With storage in memory, the status does not say whose data is left. */
+const isAllLost = ({ quorumLoss, plan }: NonNullable<EtcdCluster['status']>): boolean =>
+  quorumLoss === undefined ? plan?.reason === 'QuorumLost' : quorumLoss.survivors.length + quorumLoss.away.length === 0;
+
+/** The data then comes from an old member, and only the agent is needed. Or no data is left. */
+const isWithoutQuorum = (status: EtcdCluster['status']): boolean =>
+  status?.quorumLoss !== undefined ||
+  status?.plan?.reason === 'QuorumLost' ||
+  (status?.clusterID === undefined && status?.bootstrap?.survivors !== undefined);
+
+function restoreIn(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Restore | undefined {
+  const ofNewCluster = hasPossiblyStarted(status) ? undefined : spec.bootstrap?.restore;
+  return status?.restore?.bootstrap.restore ?? ofNewCluster;
+}
+
+const hasPossiblyStarted = (status: EtcdCluster['status']): boolean =>
+  status?.clusterID !== undefined || status?.bootstrap?.startTime !== undefined;
+
+async function findSource(
+  kube: Kube,
+  namespace: string,
+  { snapshotName, scheduleName }: Restore,
+): Promise<Pick<RestoreSource, 'location' | 'unclear'>> {
+  if (snapshotName !== undefined) {
+    const found = await orUnknown(kube.get(etcdSnapshots, { namespace, name: snapshotName }));
+    return withoutUndefined({ location: locationOf(found) });
+  }
+  const ofSchedule = { [labels.schedule]: scheduleName ?? '' };
+  const found = await orUnknown(kube.list(etcdSnapshots, { namespace, labels: ofSchedule }));
+  return newestGood(found?.items ?? []);
+}

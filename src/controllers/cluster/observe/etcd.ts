@@ -1,10 +1,24 @@
-// The etcd half of an observation: the answer of each member, and the membership list. A member that does not answer is no error.
+// What an observation asks etcd: the state of each member, the membership list, and the users. A member that does not answer is no error.
 import { endpointOf, toHex, type Asked } from '../../../etcd/endpoint.ts';
 import type { Endpoint, Etcd, MemberMetrics } from '../../../etcd/etcd.ts';
+import { orAbsent } from '../../../kube/absent.ts';
+import { secrets } from '../../../kube/objects.ts';
+import { listed } from '../../../values/sentence.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { answerOfFailure, answerOfStatus, failedRead, type Answer, type Metrics } from '../observed/answer.ts';
-import { listedMember, type ListedMember, type Membership } from '../observed/membership.ts';
-import { agreedOn, type MemberList } from './agreement.ts';
+import { authNames, hasUsers, loginsOf } from '../assess/auth.ts';
+import {
+  answerOfFailure,
+  answerOfStatus,
+  failedRead,
+  listedMember,
+  type Answer,
+  type ListedMember,
+  type Membership,
+  type Metrics,
+} from '../observed/answer.ts';
+import { nameOfPassword, passwordVersion, type AuthFacts } from '../observed/auth.ts';
+import type { Observed } from '../observed/observed.ts';
+import type { Remembered, Sources } from './observe.ts';
 
 export interface EtcdHalf {
   /** By member name. Only members whose container runs are asked. */
@@ -162,4 +176,96 @@ async function askList(
   } catch (error) {
     return failedRead(error);
   }
+}
+
+// The membership list on which most voters agree, and the voters that have another list.
+
+/** The list of one voter, from a linearizable read. */
+export interface MemberList {
+  /** Name of the voter. */
+  readonly from: string;
+  /** The voter says that it is the leader. */
+  readonly leads: boolean;
+  readonly members: readonly ListedMember[];
+}
+
+/** `why`: for the case that no voter has sent a list. */
+export function agreedOn(lists: readonly MemberList[], why: string): Membership {
+  const [most] = [...lists].sort((a, b) => support(lists, b) - support(lists, a) || Number(b.leads) - Number(a.leads));
+  if (most === undefined) return { known: false, why };
+  const others = lists.filter((list) => !isSame(list, most)).map(listInWords);
+  const [first, ...more] = others.sort();
+  return {
+    known: true,
+    members: most.members,
+    ...(first === undefined ? {} : { disagreeing: [first, ...more] }),
+  };
+}
+
+const support = (lists: readonly MemberList[], list: MemberList): number =>
+  lists.filter((other) => isSame(other, list)).length;
+
+/** Without names and client URLs: members publish them later, and not all voters learn them at the same time. */
+const fingerprint = ({ members }: MemberList): string =>
+  members
+    .map(({ id, isLearner }) => (isLearner ? `${id} learner` : id))
+    .sort()
+    .join();
+
+const isSame = (a: MemberList, b: MemberList): boolean => fingerprint(a) === fingerprint(b);
+
+const listInWords = ({ from, members }: MemberList): string =>
+  `${from} lists ${members.length === 0 ? 'no member' : listed(members.map(memberInWords).sort())}`;
+
+function memberInWords({ id, name, isLearner }: ListedMember): string {
+  const notes = [...(name === '' ? [] : [id]), ...(isLearner ? ['learner'] : [])];
+  return `${name === '' ? id : name}${notes.length === 0 ? '' : ` (${notes.join(', ')})`}`;
+}
+
+// Reads the users of etcd, and which version of their passwords Secrets have. The passwords themselves stay here.
+
+/** The operator does not watch Secrets, and etcd writes each question to its log. So it asks rarely while nothing changes. */
+const keptMs = 30_000;
+
+type SoFar = Pick<Observed, 'cluster' | 'members' | 'authNotes'>;
+
+/** Undefined if etcd does not answer. */
+export async function observeAuth(
+  sources: Sources,
+  asked: readonly Asked[],
+  o: SoFar,
+  { half, last }: Remembered,
+): Promise<AuthFacts | undefined> {
+  const via = memberToAsk(asked, o);
+  if (via === undefined) return undefined;
+  const at = sources.now();
+  const age = at - (last?.auth?.at ?? 0);
+  if (half !== undefined && age >= 0 && age < keptMs) return last?.auth;
+  const [entries, passwords] = await Promise.all([
+    sources.etcd.authentication(endpointOf(via), authNames(o)).catch(() => undefined),
+    passwordsOf(sources, o),
+  ]);
+  return entries && { at, entries, passwords };
+}
+
+/** With authentication, etcd answers the operator only over https. A cluster that has neither is not asked. */
+function memberToAsk(asked: readonly Asked[], o: SoFar): Asked | undefined {
+  const serving = asked.filter(({ name }) =>
+    o.members.some((m) => m.name === name && m.answer.reachable && m.answer.linearizable),
+  );
+  const secure = serving.find(({ tls }) => tls !== undefined);
+  return secure ?? (hasUsers(o) ? serving[0] : undefined);
+}
+
+async function passwordsOf({ kube }: Sources, { cluster }: SoFar): Promise<AuthFacts['passwords']> {
+  const { namespace = '' } = cluster.metadata ?? {};
+  const logins = cluster.spec.auth === undefined ? [] : loginsOf(cluster.spec.auth);
+  const versions = await Promise.all(
+    logins.map(async ({ secret }) => {
+      if (secret === undefined) return [];
+      const found = await orAbsent(kube.get(secrets, { namespace, name: secret.name }));
+      return found === undefined ? [] : [[nameOfPassword(secret), passwordVersion(found, secret.key)] as const];
+    }),
+  );
+  return Object.fromEntries(versions.flat());
 }

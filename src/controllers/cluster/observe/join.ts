@@ -1,7 +1,7 @@
 // Joins the Kubernetes half and the etcd half into members: Pod, PVC and ticket by label, the membership list by peer URL. Pure.
 import { labels } from '../../../crd/labels.ts';
-import type { Claim, ConfigMap, KubeObject, Pod, Service } from '../../../kube/objects.ts';
 import { peerScheme } from '../../../etcd/tls-arguments.ts';
+import type { Claim, ConfigMap, KubeObject, Pod, Service } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import {
   clientService,
@@ -15,19 +15,15 @@ import {
   type ClusterName,
 } from '../desired/names.ts';
 import { notedTLS } from '../desired/tls.ts';
-import type { Answer } from '../observed/answer.ts';
-import { claimFacts } from '../observed/claim.ts';
+import type { Answer, ListedMember, Membership } from '../observed/answer.ts';
+import { claimFacts, retained, type Retained } from '../observed/claim.ts';
 import { imageToStart } from '../observed/container.ts';
 import { imagePodFacts, type ImagePodFacts } from '../observed/image-pod.ts';
 import { latchOf } from '../observed/latch.ts';
-import type { Member } from '../observed/member.ts';
-import type { ListedMember, Membership } from '../observed/membership.ts';
+import { serviceFacts, ticketFacts, type Member } from '../observed/member.ts';
 import { hasLabels, hasNoOwner } from '../observed/metadata.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import { restorePodFacts, type RestorePodFacts } from '../observed/restore.ts';
-import { retained, type Retained } from '../observed/retained.ts';
-import { serviceFacts } from '../observed/service.ts';
-import { ticketFacts } from '../observed/ticket.ts';
 import type { EtcdHalf } from './etcd.ts';
 import type { KubeHalf, Labelled } from './kube.ts';
 

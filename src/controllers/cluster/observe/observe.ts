@@ -3,27 +3,25 @@ import { randomBytes } from 'node:crypto';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { Asked } from '../../../etcd/endpoint.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
-import type { Name } from '../../../kube/kube.ts';
+import type { Kube, Name } from '../../../kube/kube.ts';
 import { claims, pods, services } from '../../../kube/objects.ts';
+import type { Settings } from '../../../process/settings.ts';
 import { aborted } from '../../../values/aborted.ts';
 import { same } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import type { AgentSource } from '../../agent-program.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
 import { authNotesIn } from '../observed/auth.ts';
 import { certificatesIn } from '../observed/certificates.ts';
 import { withEarlierDetails } from '../observed/container.ts';
 import { withHeard } from '../observed/image-pod.ts';
 import type { Member } from '../observed/member.ts';
-import type { Observed } from '../observed/observed.ts';
-import { restartAsked } from '../observed/restart.ts';
+import type { EarlierLook, Observed } from '../observed/observed.ts';
+import { restartAsked } from '../observed/operation.ts';
 import { restoreAsked } from '../observed/restore.ts';
-import { observeAuth } from './auth.ts';
-import { find, observeAround, observeVersionSnapshot, readLogs } from './by-name.ts';
-import { observeRestore } from './restore.ts';
-import type { Remembered, Sources } from './sources.ts';
-import { compareCompaction } from './compaction.ts';
-import { compareData } from './comparison.ts';
-import { observeEtcd, withEmptyLogs, withMetrics, type EtcdHalf } from './etcd.ts';
+import { find, observeAround, observeRestore, observeVersionSnapshot, readLogs } from './by-name.ts';
+import { compareCompaction, compareData } from './comparison.ts';
+import { observeAuth, observeEtcd, withEmptyLogs, withMetrics, type EtcdHalf } from './etcd.ts';
 import { foreignMembers, isOf, joinMembers, joinSuccessor, retainedObjects, takenNames } from './join.ts';
 import { deniedOr, observeLabelled, type Denied, type KubeHalf, type Labelled } from './kube.ts';
 import {
@@ -36,6 +34,32 @@ import {
   podsToFind,
   servicesToFind,
 } from './what-to-read.ts';
+
+export interface Sources {
+  readonly kube: Kube;
+  readonly etcd: Etcd;
+  readonly settings: Settings;
+  readonly agents: AgentSource;
+  /** Milliseconds since the epoch. */
+  readonly now: () => number;
+  /** Returns this many random bytes, for names and tokens. Default: from the system. */
+  readonly random?: (bytes: number) => Uint8Array;
+}
+
+export interface Remembered {
+  /** The last Kubernetes half, if nothing has changed since. Otherwise the operator reads everything again. */
+  readonly half?: KubeHalf;
+  /** The lists must have every write that was answered before, also those of others. */
+  readonly consistent?: true;
+  readonly earlier?: EarlierLook;
+  readonly refused?: NonNullable<Observed['refused']>;
+  /** The last observation. */
+  readonly last?: Observed;
+  /** A watch has seen a schedule of the cluster. */
+  readonly scheduled?: boolean;
+  /** Fires when a member begins to end. Without a quorum, the calls of this look would wait for 3 s. */
+  readonly outdated: AbortSignal;
+}
 
 export interface Look {
   readonly observed: Observed;

@@ -1,7 +1,7 @@
-// What a member has answered to the operator. Pure.
+// What etcd has answered: the state of a member, the membership list, and hashes of the data. Pure.
 import { EtcdError, type EtcdCode } from '../../../errors.ts';
 import { toHex } from '../../../etcd/endpoint.ts';
-import type { Alarm, Status } from '../../../etcd/etcd.ts';
+import type { Alarm, Member as EtcdMember, Status } from '../../../etcd/etcd.ts';
 
 export interface AlarmFacts {
   /** `UNKNOWN`: an alarm that only a newer etcd has. */
@@ -129,3 +129,56 @@ const userAsked = (error: unknown): Pick<OfRead, 'asksForUser'> =>
 
 const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof EtcdError && error.code === code;
 const words = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+// The membership list of etcd.
+
+export interface ListedMember {
+  /** Hex. */
+  readonly id: string;
+  /** Empty until the member starts for the first time. */
+  readonly name: string;
+  readonly peerURLs: readonly string[];
+  readonly isLearner: boolean;
+  /** The member has published its client URLs, so it has run. */
+  readonly published?: boolean;
+}
+
+/** The membership list from linearizable reads, or why there is none. */
+export type Membership =
+  | {
+      readonly known: true;
+      readonly members: readonly ListedMember[];
+      /** Each voter that has another list, with that list in words. Absent where all agree. */
+      readonly disagreeing?: readonly string[];
+    }
+  | { readonly known: false; readonly why: string };
+
+export const listedMember = (m: EtcdMember): ListedMember => ({
+  id: toHex(m.id),
+  name: m.name,
+  peerURLs: m.peerURLs,
+  isLearner: m.isLearner,
+  published: m.clientURLs.length > 0,
+});
+
+// What the operator found when it compared the data of the voters.
+
+export interface Comparison {
+  /** Milliseconds since the epoch: when the operator first asked these voters about this difference, and when it asked last. */
+  readonly since: number;
+  readonly at: number;
+  /** Why the operator compared: see reasonsToCompare. */
+  readonly reasons: readonly string[];
+  /** By container ID: the hash of the data. Empty: the answers were not comparable. */
+  readonly hashes: Readonly<Record<string, string>>;
+}
+
+/** What voters have kept of a compaction. From 3.5 on, etcd computes a hash of all data there, and the operator gets it for nothing. */
+export interface Compaction {
+  /** Milliseconds since the epoch: when the operator asked for the last compaction. */
+  readonly at: number;
+  /** The revision that was compacted last. Absent before the first compaction. */
+  readonly revision?: number;
+  /** Two voters have kept different hashes of the compaction before that one. */
+  readonly differs?: true;
+}

@@ -1,10 +1,11 @@
-// The PersistentVolumeClaim (PVC) of a member. Pure.
-import { annotations } from '../../../crd/labels.ts';
-import type { Claim } from '../../../kube/objects.ts';
+// The PersistentVolumeClaim (PVC) of a member, its StorageClass, and those of an earlier cluster. Pure.
+import { annotations, labels } from '../../../crd/labels.ts';
+import type { Claim, Pod, StorageClass } from '../../../kube/objects.ts';
 import { wholeQuantity } from '../../../values/quantity.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { notesOfOthers } from './metadata.ts';
+import { latchOf, type Latch } from './latch.ts';
+import { hasNoOwner, notesOfOthers } from './metadata.ts';
 
 export interface ClaimFacts {
   readonly uid: string;
@@ -70,7 +71,7 @@ const sizeFacts = (
     growth: growthFacts(claim),
   });
 
-export const bytes = (amounts: Readonly<Record<string, string>> | undefined): number | undefined =>
+const bytes = (amounts: Readonly<Record<string, string>> | undefined): number | undefined =>
   amounts?.['storage'] === undefined ? undefined : wholeQuantity(amounts['storage']);
 
 function growthFacts(claim: Claim): GrowthFacts | undefined {
@@ -92,4 +93,49 @@ const isGivenUp = ({ status }: Claim): boolean =>
 function volumeFacts(volume: VolumeFound | undefined): Pick<ClaimFacts, 'volumeUID' | 'volumeGone'> {
   if (volume === undefined) return {};
   return volume === 'gone' ? { volumeGone: true } : { volumeUID: volume.uid };
+}
+
+export interface ClassFacts {
+  /** PVCs of this class can grow. False also if the class is deleted. */
+  readonly expandable: boolean;
+}
+
+/** `found`: undefined if the class does not exist. */
+export const classFacts = (found: StorageClass | undefined): ClassFacts => ({
+  expandable: found?.allowVolumeExpansion === true,
+});
+
+// A PVC or Pod that an earlier cluster with the same name left.
+
+export interface Retained {
+  readonly kind: 'Claim' | 'Pod';
+  readonly name: string;
+  readonly uid: string;
+  /** UID of the earlier EtcdCluster, from a label. */
+  readonly clusterUID: string;
+  readonly deleting: boolean;
+  /** The object has no owner: the cluster was deleted with cascade=orphan. Always true for PVCs. */
+  readonly orphaned: boolean;
+  readonly latch: Latch;
+  /** Of the volume, in bytes. Absent for a Pod. */
+  readonly capacity?: number;
+}
+
+function capacityOf({ status }: Claim | Pod): Pick<Retained, 'capacity'> {
+  const capacity = status !== undefined && 'capacity' in status ? bytes(status.capacity) : undefined;
+  return capacity === undefined ? {} : { capacity };
+}
+
+export function retained(kind: Retained['kind'], object: Claim | Pod): Retained {
+  const { name = '', uid = '', labels: own, deletionTimestamp } = object.metadata ?? {};
+  return {
+    kind,
+    name,
+    uid,
+    clusterUID: own?.[labels.clusterUID] ?? '',
+    deleting: deletionTimestamp !== undefined,
+    orphaned: hasNoOwner(object),
+    latch: latchOf(object),
+    ...capacityOf(object),
+  };
 }

@@ -1,10 +1,10 @@
 // An image Pod tries the next images of a member on its node, before the member restarts. Pure.
 import { annotations } from '../../../crd/labels.ts';
 import type { Pod } from '../../../kube/objects.ts';
-import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { milliseconds } from '../../../values/time.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { containersOf, hasReplacedImage, writtenImage } from '../desired/container.ts';
 import { versionOfContainer } from '../desired/image-pod.ts';
-import { containersOf, hasReplacedImage, writtenImage } from '../desired/written-images.ts';
 import { containerStatuses, stateOf, steadyWords, troubleOfOnce } from './container.ts';
 
 /** `beside`: the Pod of the member, which owns the image Pod. Kubernetes deletes the image Pod of an earlier Pod. */

@@ -14,7 +14,7 @@ export interface Latch {
   readonly started?: string;
   /** The last etcd version that the operator gave the member. */
   readonly version?: string;
-  /** The cluster version (X.Y) under which the member has written a raft snapshot. `none`: no longer true. See assess/raft-snapshots.ts. */
+  /** The cluster version (X.Y) under which the member has written a raft snapshot. `none`: no longer true. See assess/upgrade-path.ts. */
   readonly raftSnapshot?: string;
   /** How the member uses TLS, for its next Pod: see desired/tls.ts. */
   readonly peerTLS?: string;

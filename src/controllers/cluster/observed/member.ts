@@ -1,13 +1,19 @@
 // A member as one look saw it: its objects, its place in the membership list, and its own answer.
-import type { Answer } from './answer.ts';
+import { annotations } from '../../../crd/labels.ts';
+import type { ConfigMap, Service } from '../../../kube/objects.ts';
+import { milliseconds } from '../../../values/time.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import type { ClusterName } from '../desired/names.ts';
+import { addedSelectors, desiredMemberService } from '../desired/services.ts';
+import { isVoided } from '../desired/ticket.ts';
+import { fieldNamesOn, isAsDesired, removedFields, withInherited, type RemovedFields } from '../desired/user-fields.ts';
+import type { Answer, ListedMember } from './answer.ts';
 import type { ClaimFacts } from './claim.ts';
 import type { ImagePodFacts } from './image-pod.ts';
 import type { Latch } from './latch.ts';
-import type { ListedMember } from './membership.ts';
+import { notesOfOthers, orphanFacts, type Notes } from './metadata.ts';
 import type { PodFacts } from './pod.ts';
 import type { RestorePodFacts } from './restore.ts';
-import type { ServiceFacts } from './service.ts';
-import type { TicketFacts } from './ticket.ts';
 
 export interface Member {
   readonly name: string;
@@ -29,4 +35,61 @@ export interface Member {
   readonly latch: Latch;
   readonly listed?: ListedMember;
   readonly answer: Answer;
+}
+
+// The Service of a member, which keeps the address that its peers use.
+
+export interface ServiceFacts {
+  readonly uid: string;
+  readonly clusterIP?: string;
+  /** The Service differs from the spec: the spec or another client has changed it, or a deleted cluster left it. */
+  readonly changed?: ServiceChange;
+}
+
+/** What the operator must remove from the Service. */
+interface ServiceChange {
+  readonly addedSelectors: readonly string[];
+  readonly without: RemovedFields;
+}
+
+export function serviceFacts(cluster: ClusterName, member: string, service: Service): ServiceFacts {
+  const desired = desiredMemberService(cluster, member);
+  return withoutUndefined<ServiceFacts>({
+    uid: service.metadata?.uid ?? '',
+    clusterIP: service.spec?.clusterIP,
+    changed: isAsDesired(service, desired) ? undefined : changeOf(cluster, service, desired),
+  });
+}
+
+const changeOf = (cluster: ClusterName, live: Service, desired: Service): ServiceChange => ({
+  addedSelectors: addedSelectors(live, desired),
+  without: removedFields(fieldNamesOn(live), withInherited(cluster)),
+});
+
+// The ticket of a member: the ConfigMap without which its etcd does not start.
+
+export interface TicketFacts extends Notes {
+  readonly uid: string;
+  readonly voided: boolean;
+  /** Where the data of the member is. Absent in tickets of older operators. */
+  readonly medium?: 'Disk' | 'Memory';
+  /** Milliseconds since the epoch. */
+  readonly madeAt?: number;
+  /** The ticket has no owner: its cluster was deleted with cascade=orphan. */
+  readonly orphaned?: true;
+  readonly data: Readonly<Record<string, string>>;
+}
+
+export function ticketFacts(cluster: ClusterName, member: string, ticket: ConfigMap): TicketFacts {
+  const { uid = '', creationTimestamp, annotations: notes } = ticket.metadata ?? {};
+  const medium = notes?.[annotations.medium];
+  return {
+    uid,
+    voided: isVoided({ cluster, member }, ticket),
+    ...(medium === 'Disk' || medium === 'Memory' ? { medium } : {}),
+    ...(creationTimestamp === undefined ? {} : { madeAt: milliseconds(creationTimestamp) }),
+    ...orphanFacts(ticket),
+    ...notesOfOthers(ticket),
+    data: ticket.data ?? {},
+  };
 }

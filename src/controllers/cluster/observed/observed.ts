@@ -2,20 +2,15 @@
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { Budget, Service } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
+import type { Compaction, Comparison, ListedMember, Membership } from './answer.ts';
 import type { AuthFacts, StoredNotes } from './auth.ts';
 import type { Certificates } from './certificates.ts';
-import type { Comparison, Compaction } from './comparison.ts';
+import type { ClassFacts, Retained } from './claim.ts';
 import type { Member } from './member.ts';
-import type { ListedMember, Membership } from './membership.ts';
 import type { NodeFacts } from './node.ts';
-import type { Task } from './operation.ts';
-import type { Restart } from './restart.ts';
+import type { Restart, Task } from './operation.ts';
 import type { RestoreAsked, RestoreSource } from './restore.ts';
-import type { Retained } from './retained.ts';
-import type { ScheduleFacts } from './schedule.ts';
-import type { ClassFacts } from './storage-class.ts';
-import type { Streaks } from './streak.ts';
-import type { VersionSnapshot } from './version-snapshot.ts';
+import type { ScheduleFacts, VersionSnapshot } from './snapshots.ts';
 
 export interface Observed {
   /** Milliseconds since the epoch: the only clock of a decision. */
@@ -90,3 +85,30 @@ export interface EarlierLook {
   /** Kubernetes has refused the Pods that check new images, in the last five minutes and for this generation of the spec. */
   readonly imagePodsRefused?: { readonly generation: number | undefined; readonly message: string };
 }
+
+// What the operator times: a state that counts only after every look has seen it for some time.
+
+/** When each streak began, in milliseconds since the epoch. The key has its kind, then the hex IDs or names of its members. */
+export type Streaks = {
+  readonly [streak: `${StreakKind} ${string}`]: number;
+  /** Voters answer different membership lists. */
+  readonly diverged?: number;
+};
+
+export type Streak = keyof Streaks;
+
+export type StreakKind =
+  | 'down' // A voter is down.
+  | 'unwell' // A voter answers, but serves no clients.
+  | 'stuck' // A learner gets no nearer to the leader.
+  | 'silent' // A learner has joined, and serves no clients.
+  | 'quiet' // Meanwhile the raft log does not grow.
+  | 'stranded' // A member that etcd does not know yet is on a node that is down.
+  | 'unstarted' // A voter is not back after a restart for a new spec.
+  | 'stray' // A learner that somebody else added has never started.
+  | 'growing' // A volume is smaller than its PVC requests.
+  | 'file system' // A volume waits for its kubelet, which grows the file system.
+  | 'leads' // The same member leads, while the data of the voters is compared.
+  | 'apart' // The leader has no connection to a healthy voter, by its own account.
+  | 'probes' // A member has got no new probe result of a peer.
+  | 'unproven'; // No probe result proves that a member is connected to a peer.

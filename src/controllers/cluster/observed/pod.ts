@@ -3,10 +3,9 @@ import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
 import { condition, type Pod } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { containerName, volumeName } from '../desired/container.ts';
+import { containerName, hasReplacedImage, volumeName } from '../desired/container.ts';
 import type { Role } from '../desired/names.ts';
 import { tlsOfPod, type PodTLS } from '../desired/tls.ts';
-import { hasReplacedImage } from '../desired/written-images.ts';
 import { containerFacts, hasEnded, stateOf, type ContainerFacts } from './container.ts';
 import { notesOfOthers, orphanFacts } from './metadata.ts';
 

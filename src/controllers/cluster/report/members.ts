@@ -5,7 +5,7 @@ import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { hasStarted, isFormer } from '../assess/identity.ts';
 import { answerOf, isHealthy, leaderOf, presumedVoters } from '../assess/members.ts';
-import { steadySize } from '../assess/steady-size.ts';
+import { steadySize } from '../assess/space.ts';
 import { fullTroubleOf } from '../assess/troubles.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';

@@ -1,20 +1,22 @@
-// The state of a cluster in one word: the first phase that applies. Pure.
-import type { Phase } from '../../../crd/etcdcluster.ts';
+// The state of a cluster in one word, which is the first phase that applies, and the progress of a rollout. Pure.
+import type { EtcdClusterStatus, Phase } from '../../../crd/etcdcluster.ts';
 import { phases } from '../../../crd/phases.ts';
 import { natureOf } from '../../../crd/reasons.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isRaised } from '../assess/alarms.ts';
-import { isBeingDeleted } from '../assess/deletion.ts';
-import { isHibernated, isPaused, wantedSize } from '../assess/effective-spec.ts';
+import { isReturning } from '../assess/down.ts';
 import { hasStarted, isRecovering, latchedClusterID } from '../assess/identity.ts';
 import { isHealthy, isLearner, presumedVoters } from '../assess/members.ts';
 import { newcomers } from '../assess/newcomers.ts';
-import { membersBehind } from '../assess/outdated.ts';
+import { isOutdated, isPostponed, membersBehind } from '../assess/outdated.ts';
 import { isDefragmenting } from '../assess/space.ts';
+import { upgradePath } from '../assess/upgrade-path.ts';
 import { volumeShortfall } from '../assess/volumes.ts';
+import { isBeingDeleted, isHibernated, isPaused, wantedSize } from '../assess/wanted.ts';
+import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
-import { isRefusedForLong, type Failure } from './failure.ts';
-import { rolloutStatus } from './rollout.ts';
+import { isRefusedForLong, type Failure } from './plan.ts';
 
 export const phaseOf = (o: Observed, plan: Plan, failure?: Failure): Phase =>
   phases.find((phase) => applies[phase](o, plan, failure)) ?? 'Healthy';
@@ -50,3 +52,27 @@ function isBeingCreated(o: Observed): boolean {
   const first = o.cluster.status?.bootstrap?.members ?? [];
   return o.cluster.status?.phase === 'Creating' && o.members.some((m) => first.includes(m.name) && !hasStarted(m));
 }
+
+// `status.rollout`.
+
+/** `member` restarts now. The name stays until the member is back. `snapshot`: the EtcdSnapshot that the operator creates now. */
+export function rolloutStatus(o: Observed, snapshot?: string): EtcdClusterStatus['rollout'] {
+  const voters = presumedVoters(o);
+  const behind = voters.filter((m) => isOutdated(o, m));
+  const moving =
+    voters.find((m) => !behind.includes(m) && isRestarting(o, m)) ?? behind.find((m) => m.pod?.deleting !== false);
+  if (behind.length === 0 && moving === undefined) return undefined;
+  const way = upgradePath(o);
+  return withoutUndefined<NonNullable<EtcdClusterStatus['rollout']>>({
+    ...(way === undefined ? {} : { from: way.from, to: way.path.at(-1), next: way.path[0], hop: way.path[0] }),
+    updated: voters.filter((m) => m.pod !== undefined && !behind.includes(m) && !isPostponed(o, m)).length,
+    member: moving?.name,
+    // Only this says later that the change has its snapshot.
+    snapshot: snapshot ?? (way === undefined ? undefined : o.cluster.status?.rollout?.snapshot),
+  });
+}
+
+const isRestarting = (o: Observed, m: Member): boolean =>
+  m.pod?.changing === true ||
+  isReturning(o, m) ||
+  (m.pod?.deleting !== false && o.cluster.status?.rollout !== undefined);

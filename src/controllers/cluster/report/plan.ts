@@ -1,12 +1,14 @@
-// `status.plan` and `status.history`. Pure.
-import type { PastPlan, PlanKind, PlanStatus } from '../../../crd/etcdcluster.ts';
-import { rfc3339 } from '../../../values/time.ts';
+// The plan for people: `status.plan`, `status.history`, Events, and why an act failed. Pure.
+import { dated, type Verdict } from '../../../crd/conditions.ts';
+import type { EtcdCluster, EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../../crd/etcdcluster.ts';
+import { reasons } from '../../../crd/reasons.ts';
+import type { Told } from '../../../kube/events.ts';
 import { retrying, withFullStop } from '../../../values/sentence.ts';
+import { milliseconds, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import type { Held } from '../gates/rule.ts';
+import { stalled, type Held } from '../gates/rule.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
-import { isRefusal, type Failure } from './failure.ts';
 
 /** The part of an observation that the status of a plan needs. */
 export type Reported = Pick<Observed, 'cluster' | 'now'>;
@@ -88,4 +90,105 @@ export function history(o: Reported, plan: Plan): PastPlan[] {
   if (before === undefined || (before.kind === kinds[plan.kind] && before.reason === plan.reason)) return [...past];
   const { kind, reason, message, sinceTime } = before;
   return [{ kind, reason, message, sinceTime }, ...past].slice(0, 20);
+}
+
+// A plan as an Event.
+
+/** Reasons of waits that need attention, so their Event is a Warning. */
+const warnings = new Set(['MemberDown']);
+
+/** Why Kubernetes or etcd refuses an act. Undefined also where this ends by itself. */
+const refusal = (status: EtcdClusterStatus | undefined): string | undefined => {
+  const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
+  return degraded?.reason === 'MembersUnhealthy' ? undefined : degraded?.reason;
+};
+
+/** Whether the status differs enough for an Event and a line in the log. */
+export const isNews = (before: EtcdClusterStatus | undefined, status: EtcdClusterStatus): boolean =>
+  headline(before) !== headline(status) || (refusal(status) !== undefined && refusal(status) !== refusal(before));
+
+const headline = (status: EtcdClusterStatus | undefined): string =>
+  [status?.plan?.kind, status?.plan?.reason].join(' ');
+
+/** An Event has the words of the plan: the impact, what happens next, and what the user must do. */
+export function eventOf(status: EtcdClusterStatus, { kind, reason, message }: Plan): Told {
+  const isWarning = kind === 'stalled' || warnings.has(reason) || refusal(status) !== undefined;
+  const words = [status.plan?.message ?? message, status.plan?.next, status.plan?.action];
+  return {
+    type: isWarning ? 'Warning' : 'Normal',
+    reason,
+    message: words.filter((each) => each !== undefined).join(' '),
+  };
+}
+
+// Why the last act failed, and whether Kubernetes refuses the step in a way that does not end by itself.
+
+export interface Failure {
+  readonly reason: string;
+  /** The words of Kubernetes or etcd. */
+  readonly message: string;
+  /** The failure does not end by itself, so `Degraded` shows it. */
+  readonly degrades: boolean;
+}
+
+/** For example a quota, an admission policy, or a PriorityClass that does not exist. */
+const isRefusal = (failure: Failure | undefined): failure is Failure =>
+  failure?.degrades === true && ['Forbidden', 'Invalid'].includes(failure.reason);
+
+/** Some refusals end within seconds: a new namespace has no ServiceAccount at first. */
+export function isRefusedForLong({ cluster, now }: Observed, plan: Plan, failure: Failure | undefined): boolean {
+  const before = cluster.status?.plan;
+  const isSame = before?.kind === 'Act' && before.reason === plan.reason;
+  return isRefusal(failure) && isSame && now - milliseconds(before.sinceTime) >= 60_000;
+}
+
+// Plan and status where the operator is not allowed to read all objects of a cluster.
+
+interface Forbidden {
+  readonly decided: Plan;
+  /** The last status, without what is possibly no longer true. */
+  readonly status: EtcdClusterStatus;
+}
+
+/** `now` in milliseconds. `refusal`: the words of the API server. */
+export function forbidden(cluster: EtcdCluster, now: number, refusal: string): Forbidden {
+  const words = refusal.replace(/\.$/, '');
+  const decided = forbiddenPlan(words);
+  const { step: _, failuresTolerated: __, ...last } = cluster.status ?? { observedGeneration: -1 };
+  const status = withoutUndefined<EtcdClusterStatus>({
+    ...last,
+    observedGeneration: cluster.metadata?.generation ?? 0,
+    phase: cluster.metadata?.deletionTimestamp === undefined ? 'ActionNeeded' : 'Deleting',
+    plan: planStatus({ cluster, now }, decided),
+    history: history({ cluster, now }, decided),
+    conditions: Object.entries(verdicts(words, cluster)).map(([type, verdict]) => dated(cluster, now, type, verdict)),
+  });
+  return { decided, status };
+}
+
+const reason = 'MissingPermission';
+
+/** The words of the API server begin with verb and kind. So the first missing permission is readable also where the message is cut off. */
+const forbiddenPlan = (refusal: string): Plan => ({
+  ...stalled(reason, `The operator lacks a permission, so it changes and repairs nothing: ${refusal}.`, {
+    next: 'The operator tries again at least every 30 s.',
+    action:
+      'Apply the roles of the version that runs: `kubectl apply --server-side -k manifests/rbac`, or upgrade the Helm chart.',
+    lacks: 'everything',
+  }),
+  held: [],
+});
+
+function verdicts(refusal: string, { status }: EtcdCluster): Readonly<Record<string, Verdict>> {
+  const is = (status: Verdict['status'], message: string): Verdict => ({ status, reason, message });
+  const unknown = is('Unknown', 'The operator is not allowed to check this. `status.members` shows an earlier state.');
+  return {
+    Ready: is('False', reasons[reason].meaning),
+    Reconciling: is('False', 'No change is in progress.'),
+    Stalled: is('True', `Missing permissions: ${refusal}.`),
+    Available: unknown,
+    UpToDate: unknown,
+    Degraded: unknown,
+    ...(status?.conditions?.some(({ type }) => type === 'BackedUp') === true ? { BackedUp: unknown } : {}),
+  };
 }

@@ -3,11 +3,11 @@ import type { BootstrapStatus, EtcdClusterStatus, QuorumLossStatus, RecoveryStat
 import { same } from '../../../values/same.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { isHibernated } from '../assess/effective-spec.ts';
 import { latchedClusterID } from '../assess/identity.ts';
 import { isInMemory } from '../assess/medium.ts';
 import { answerOf, presumedVoters } from '../assess/members.ts';
 import { dataLeft, survivorOf } from '../assess/survivor.ts';
+import { isHibernated } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
 import { quorum } from '../rules/safety/quorum.ts';
 

@@ -1,36 +1,33 @@
 // The whole status of an EtcdCluster, from an observation and its plan. Pure.
 import type { EtcdClusterStatus, StepStatus } from '../../../crd/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
+import { tlsNames } from '../../../crd/tls-names.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
 import { olderFirst } from '../../../etcd/upgrade-path.ts';
 import { bytes, exactBytes } from '../../../values/quantity.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { alarmsInWords } from '../assess/alarms.ts';
-import { effectiveSize, wantedSize } from '../assess/effective-spec.ts';
-import { clusterName, latchedClusterID, latchedVersion } from '../assess/identity.ts';
+import { awaitsAuth, isAuthOn } from '../assess/auth.ts';
+import { clusterName, isFormer, latchedClusterID, latchedVersion } from '../assess/identity.ts';
 import { answerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
-import { neededSpace } from '../assess/space.ts';
-import { steadySize } from '../assess/steady-size.ts';
+import { neededSpace, steadySize } from '../assess/space.ts';
+import { currentTLS, targetTLS } from '../assess/tls.ts';
 import { lastSpecOf, nextTrial } from '../assess/trial.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
-import { closedNow } from '../assess/windows.ts';
+import { closedNow, effectiveSize, wantedSize } from '../assess/wanted.ts';
+import { clientURLOfService } from '../desired/names.ts';
+import { usesTLS, wantedTLS } from '../desired/tls.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
 import { orderedDowngrade } from '../rules/change/downgrade.ts';
 import { isOutOfReach } from '../rules/safety/quorum.ts';
 import { targetOf, type Step } from '../steps/step.ts';
-import { authStatus } from './auth.ts';
-import { lastSnapshot } from './backup.ts';
-import { conditions } from './conditions.ts';
-import type { Failure } from './failure.ts';
-import { integrityStatus } from './integrity.ts';
+import { conditions, lastSnapshot } from './conditions.ts';
 import { memberStatuses } from './members.ts';
-import { phaseOf } from './phase.ts';
-import { history, planStatus } from './plan.ts';
+import { phaseOf, rolloutStatus } from './phase.ts';
+import { history, planStatus, type Failure } from './plan.ts';
 import { quorumLoss, recoveriesOf } from './quorum-loss.ts';
-import { rolloutStatus } from './rollout.ts';
-import { tlsStatus } from './tls.ts';
 
 export function statusOf(o: Observed, plan: Plan, failure?: Failure): EtcdClusterStatus {
   const cluster = clusterName(o);
@@ -162,3 +159,83 @@ function volumeSize(o: Observed): string | undefined {
   );
   return sizes.length === 0 ? undefined : exactBytes(Math.min(...sizes));
 }
+
+/** Undefined until clients are let in for the first time: `awaitsAuth` relies on that. */
+function authStatus(o: Observed): EtcdClusterStatus['auth'] {
+  if (latchedClusterID(o) === undefined || awaitsAuth(o)) return undefined;
+  if (o.auth !== undefined) return { enabled: isAuthOn(o) };
+  if (o.members.some(({ answer }) => answer.asksForUser === true)) return { enabled: true };
+  // Without https, nothing would correct an old word.
+  return o.members.some((m) => currentTLS(m).client !== 'Off') ? o.cluster.status?.auth : undefined;
+}
+
+// `status.integrity`: the hashes of the last comparison, and the PVCs with other data.
+
+type Integrity = NonNullable<EtcdClusterStatus['integrity']>;
+
+function integrityStatus(o: Observed): Integrity | undefined {
+  const { comparedTime, members } = o.cluster.status?.integrity ?? {};
+  const kept = o.members.filter(({ claim, latch }) => claim !== undefined && latch.removed === 'Corrupt');
+  const integrity: Integrity = {
+    ...(comparedTime === undefined || members === undefined ? {} : { comparedTime, members }),
+    ...lastComparison(o),
+    ...(kept.length === 0 ? {} : { keptPVCs: kept.map(({ name }) => name) }),
+  };
+  return Object.keys(integrity).length === 0 ? undefined : integrity;
+}
+
+/** The operator remembers the comparison only as long as there is a reason for it. */
+function lastComparison({ comparison, members }: Observed): Pick<Integrity, 'comparedTime' | 'members'> {
+  const found = members.flatMap(({ name, pod }) => {
+    const hash = comparison?.hashes[pod?.containerID ?? ''] ?? '';
+    return hash === '' ? [] : [{ name, hash }];
+  });
+  return comparison === undefined || found.length === 0 ? {} : { comparedTime: rfc3339(comparison.at), members: found };
+}
+
+// What the status says about TLS.
+
+type TLSStatus = NonNullable<EtcdClusterStatus['tls']>;
+
+function tlsStatus(o: Observed): Pick<EtcdClusterStatus, 'endpoint' | 'tls' | 'certificateExpiryTime'> {
+  const members = o.members.filter((m) => !isFormer(o, m)).map(currentTLS);
+  const wanted = targetTLS(o);
+  const endpoint = clientURLOfService(clusterName(o), schemeOf(members, wanted.client));
+  if (!usesTLS(wanted) && !members.some(usesTLS)) return { endpoint };
+  const clientMode = common(members.map(({ client }) => client));
+  const end = o.certificates?.endsAt;
+  const tls = withoutUndefined<TLSStatus>({
+    peerMode: common(members.map(({ peer }) => peer)),
+    clientMode,
+    clientSecret:
+      o.certificates === undefined || clientMode === 'Disabled' ? undefined : tlsNames(clusterName(o).name).client,
+    message: messageOf(o, clientMode),
+  });
+  return { endpoint, tls, ...(end === undefined ? {} : { certificateExpiryTime: rfc3339(end) }) };
+}
+
+function messageOf({ cluster: { spec } }: Observed, clientMode: string): string | undefined {
+  if (clientMode === 'Disabled' || clientMode === 'Changing') return undefined;
+  const wanted = wantedTLS(spec).client;
+  if (wanted === 'Off') return keptForUsers;
+  return clientMode === 'Allow' && wanted === 'Allow' ? bothWork : undefined;
+}
+
+const keptForUsers =
+  'Clients keep https while authentication is on in etcd. To turn it off, set spec.auth.enabled to false.';
+const bothWork = 'Clients can use http and https. Set spec.tls.client.mode to Require when all clients use https.';
+
+/** The URL that works now. If both schemes work, the one that the spec asks for. */
+function schemeOf(members: readonly { readonly client: string }[], wanted: string): 'http:' | 'https:' {
+  const isOff = ({ client }: { readonly client: string }) => client === 'Off';
+  if (members.some(({ client }) => client === 'Require')) return 'https:';
+  return wanted === 'Off' || members.some(isOff) ? 'http:' : 'https:';
+}
+
+/** `Changing`: members differ, or have only the first step. */
+function common(modes: readonly string[]): string {
+  const [mode = 'Off', ...others] = new Set(modes);
+  return others.length > 0 ? 'Changing' : (words[mode] ?? mode);
+}
+
+const words: Readonly<Record<string, string>> = { Off: 'Disabled', Ready: 'Changing', On: 'Require' };

@@ -1,11 +1,11 @@
 // Steps on users, roles and authentication in etcd. A password goes from its Secret to etcd, and never into a plan.
-import type { AuthEntry } from '../../../etcd/auth.ts';
 import { KubeError } from '../../../errors.ts';
+import type { AuthEntry } from '../../../etcd/auth.ts';
 import { configMaps, secrets, type ConfigMap } from '../../../kube/objects.ts';
 import type { PasswordChange } from '../assess/auth.ts';
 import { passwordVersion } from '../observed/auth.ts';
 import { at, withUID, type Definitions } from './definition.ts';
-import { endpoint } from './membership.ts';
+import { endpoint } from './etcd.ts';
 
 /** `via`: the name of the member that gets the request. */
 export type AuthStep =

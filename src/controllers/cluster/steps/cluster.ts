@@ -1,6 +1,7 @@
-// Steps on the EtcdCluster itself.
+// Steps on objects of our own kinds: the EtcdCluster itself, and EtcdSnapshots.
 import type { EtcdClusterStatus, RecoveryStatus, RestoreStatus } from '../../../crd/etcdcluster.ts';
-import { etcdClusters } from '../../../crd/kinds.ts';
+import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import { etcdClusters, etcdSnapshots } from '../../../crd/kinds.ts';
 import { retentionFinalizer } from '../../../crd/labels.ts';
 import { listed } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
@@ -48,5 +49,20 @@ export const clusterSteps: Definitions<ClusterStep> = {
     },
     words: ({ present }) => `${present ? 'sets' : 'removes'} the finalizer ${retentionFinalizer} of the EtcdCluster`,
     target: ({ present }) => (present ? 'set' : 'removed'),
+  },
+};
+
+// The step that creates an EtcdSnapshot. Its own controller takes the snapshot.
+
+export interface SnapshotStep {
+  readonly kind: 'CreateSnapshot';
+  readonly snapshot: EtcdSnapshot;
+}
+
+export const snapshotSteps: Definitions<SnapshotStep> = {
+  CreateSnapshot: {
+    execute: ({ kube }, _, { snapshot }) => kube.create(etcdSnapshots, snapshot),
+    words: ({ snapshot }) => `creates the EtcdSnapshot ${snapshot.metadata?.name ?? ''}`,
+    target: ({ snapshot }) => snapshot.metadata?.name ?? '',
   },
 };

@@ -1,28 +1,26 @@
 // Steps that create and delete all objects of a member, or that change a member to the current spec. Pure.
 import { labels } from '../../../crd/labels.ts';
-import type { Claim } from '../../../kube/objects.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
+import type { Claim } from '../../../kube/objects.ts';
 import { same } from '../../../values/same.ts';
-import { withSpecOf } from '../assess/trial.ts';
 import { clusterName } from '../assess/identity.ts';
 import { mediumOfNew } from '../assess/medium.ts';
 import { needsNewPod } from '../assess/outdated.ts';
 import { nextTLS, podTLS, targetTLS, tlsOfNew } from '../assess/tls.ts';
+import { withSpecOf } from '../assess/trial.ts';
 import { specForMember } from '../assess/volumes.ts';
 import { desiredClaim } from '../desired/claim.ts';
 import { desiredImage } from '../desired/container.ts';
-import { hashesOf } from '../desired/hashes.ts';
 import type { Role } from '../desired/names.ts';
-import { desiredPod } from '../desired/pod.ts';
-import { latchAnnotations } from '../observed/latch.ts';
+import { desiredPod, hashesOf } from '../desired/pod.ts';
 import { latchOfTLS, notedTLS } from '../desired/tls.ts';
+import { latchAnnotations } from '../observed/latch.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { deleteClaim } from './claim.ts';
-import { latchStep } from './latch.ts';
+import { deleteClaim, latchStep } from './claim.ts';
+import { applyMemberService, deleteService } from './objects.ts';
+import { deleteRestorePod } from './other-pods.ts';
 import { deletePod } from './pod.ts';
-import { deleteRestorePod } from './restore-pod.ts';
-import { applyMemberService, deleteService } from './service.ts';
 import type { Step } from './step.ts';
 import { deleteTicket, renewTicket } from './ticket.ts';
 

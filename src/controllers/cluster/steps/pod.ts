@@ -1,13 +1,12 @@
 // Steps on the Pods of members.
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
 import { pods, type ObjectMeta, type Pod } from '../../../kube/objects.ts';
-import { containerName } from '../desired/container.ts';
+import { containerName, imagesNote } from '../desired/container.ts';
 import { ticketName, type Role } from '../desired/names.ts';
-import { imagesNote } from '../desired/written-images.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { at, type Definitions } from './definition.ts';
-import { metadataInWords } from './metadata.ts';
+import { metadataInWords } from './objects.ts';
 
 interface ChangeImage {
   readonly kind: 'ChangeImage';

@@ -1,19 +1,20 @@
 // All steps: one external write each. A new step is a new entry in the file of its subject; a new subject has two lines here.
 import type { Observed } from '../observed/observed.ts';
 import { authSteps, type AuthStep } from './auth.ts';
-import { budgetSteps, type BudgetStep } from './budget.ts';
-import { claimSteps, type ClaimStep } from './claim.ts';
-import { clusterSteps, type ClusterStep } from './cluster.ts';
+import { claimSteps, latchSteps, type ClaimStep, type LatchStep } from './claim.ts';
+import { clusterSteps, snapshotSteps, type ClusterStep, type SnapshotStep } from './cluster.ts';
 import type { Clients, Definitions } from './definition.ts';
-import { imagePodSteps, type ImagePodStep } from './image-pod.ts';
-import { latchSteps, type LatchStep } from './latch.ts';
-import { membershipSteps, type MembershipStep } from './membership.ts';
-import { metadataSteps, type MetadataStep } from './metadata.ts';
+import { membershipSteps, spaceSteps, type MembershipStep, type SpaceStep } from './etcd.ts';
+import {
+  budgetSteps,
+  metadataSteps,
+  serviceSteps,
+  type BudgetStep,
+  type MetadataStep,
+  type ServiceStep,
+} from './objects.ts';
+import { imagePodSteps, restorePodSteps, type ImagePodStep, type RestorePodStep } from './other-pods.ts';
 import { podSteps, type PodStep } from './pod.ts';
-import { restorePodSteps, type RestorePodStep } from './restore-pod.ts';
-import { serviceSteps, type ServiceStep } from './service.ts';
-import { snapshotSteps, type SnapshotStep } from './snapshot.ts';
-import { spaceSteps, type SpaceStep } from './space.ts';
 import { ticketSteps, type TicketStep } from './ticket.ts';
 
 export type Step =

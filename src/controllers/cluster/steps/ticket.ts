@@ -6,18 +6,18 @@ import { peerCheckOptions } from '../../../etcd/tls-arguments.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { configMaps, type ConfigMap } from '../../../kube/objects.ts';
 import { isUnchecked, startsUnchecked } from '../assess/comparison.ts';
-import { withSpecOf } from '../assess/trial.ts';
 import { clusterName, latchedVersion } from '../assess/identity.ts';
 import { mediumSeen } from '../assess/medium.ts';
+import { withSpecOf } from '../assess/trial.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
 import { variablesBefore37, versionVariables } from '../desired/arguments.ts';
-import { matchesDesired } from '../desired/matches-desired.ts';
+import { ticketName } from '../desired/names.ts';
 import { ticketWith, voidedTicket } from '../desired/ticket.ts';
 import { notedTLS } from '../desired/tls.ts';
+import { matchesDesired } from '../desired/user-fields.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { at, withUID, type Definitions } from './definition.ts';
-import { ticketName } from '../desired/names.ts';
 
 export type TicketStep =
   /** Creates the ticket, or replaces the one with this UID. */

@@ -1,5 +1,5 @@
 // What the operator says about users and authentication.
-import { rootEntries } from '../../../../src/controllers/cluster/desired/auth.ts';
+import { rootEntries } from '../../../../src/controllers/cluster/assess/auth.ts';
 import { authentication } from '../../../../src/controllers/cluster/rules/change/authentication.ts';
 import type { AuthEntry } from '../../../../src/etcd/auth.ts';
 import {

@@ -1,7 +1,7 @@
 // When the operator can rely on the membership list.
 import { expect, test } from '@jest/globals';
 import { membership } from '../../../../src/controllers/cluster/rules/members/membership.ts';
-import type { ListedMember } from '../../../../src/controllers/cluster/observed/membership.ts';
+import type { ListedMember } from '../../../../src/controllers/cluster/observed/answer.ts';
 import { disagreeing, since } from '../../../support/fates.ts';
 import { member, members, now, observed, running, voter, type Modifier } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { plan } from '../../../../src/controllers/cluster/plan.ts';
 import { pods } from '../../../../src/controllers/cluster/rules/birth/pods.ts';
 import { scale } from '../../../../src/controllers/cluster/rules/members/scale.ts';
-import { storageHash } from '../../../../src/controllers/cluster/desired/hashes.ts';
+import { storageHash } from '../../../../src/controllers/cluster/desired/pod.ts';
 import {
   claim,
   held,

@@ -1,6 +1,6 @@
 // The snapshot before a change of the version: when the operator takes it, what it waits for, and how a person continues without.
 import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
-import type { VersionSnapshot } from '../../../../src/controllers/cluster/observed/version-snapshot.ts';
+import type { VersionSnapshot } from '../../../../src/controllers/cluster/observed/snapshots.ts';
 import type { Destination } from '../../../../src/crd/destination.ts';
 import { members, now, observed, withSpec, withStatus, type Modifier } from '../../../support/observed.ts';
 import { since } from '../../../support/fates.ts';

@@ -1,23 +1,23 @@
 // The creation of a cluster: first the PVCs and Pods of all first members, and then all tickets together.
 import { listed, listedShortly } from '../../../../values/sentence.ts';
 import { milliseconds, rfc3339 } from '../../../../values/time.ts';
-import { isHibernated } from '../../assess/effective-spec.ts';
 import { clusterName, hasStarted, latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { isReadyToStart, isVoter, listedPeers, namesOf } from '../../assess/members.ts';
 import { isBlocked, isOverdue } from '../../assess/newcomers.ts';
 import { troubleOf } from '../../assess/troubles.ts';
+import { isHibernated } from '../../assess/wanted.ts';
 import { joinTicket, newTicket } from '../../desired/ticket.ts';
-import { startsEmpty } from '../../gates/first-members.ts';
-import { kubectl, thisCluster } from '../../gates/kubectl.ts';
+import { kubectl, thisCluster } from '../../gates/commands.ts';
+import { startsEmpty } from '../../gates/new-members.ts';
 import { actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { tlsFailure } from '../../gates/tls-failure.ts';
+import { tlsFailure } from '../../gates/tls.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { placeLatch } from '../../steps/latch.ts';
-import { touch } from '../../steps/pod.ts';
-import { makeMember } from '../../steps/member.ts';
+import { placeLatch } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
+import { makeMember } from '../../steps/member.ts';
+import { touch } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { ticketOptions, writeTicket } from '../../steps/ticket.ts';
 

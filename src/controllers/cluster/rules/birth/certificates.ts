@@ -1,8 +1,8 @@
 // Members with TLS need certificates before their Pods are created. Another controller issues them.
-import { isHibernated } from '../../assess/effective-spec.ts';
 import { currentTLS, hasCertificates, haveAllCertificates } from '../../assess/tls.ts';
+import { isHibernated } from '../../assess/wanted.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
-import { wrongSecret } from '../../gates/wrong-secret.ts';
+import { wrongSecret } from '../../gates/tls.ts';
 
 export const certificates: Rule = {
   name: 'certificates',

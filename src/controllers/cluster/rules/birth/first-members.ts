@@ -1,19 +1,19 @@
 // The names of the first members. Until a first member can start, they follow the spec: what was wrong can be corrected by an edit.
 import { same } from '../../../../values/same.ts';
-import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
-import { isHibernated } from '../../assess/effective-spec.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { isReadyToStart, namesOf } from '../../assess/members.ts';
 import { isWithoutNode } from '../../assess/newcomers.ts';
-import { firstMembersOf, type Choice } from '../../gates/first-members.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import { firstMembersOf, type Choice } from '../../gates/new-members.ts';
 import { act, actIfAny, wait, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { freshNames, makeMember, unmakeMember } from '../../steps/member.ts';
+import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { deletePod } from '../../steps/pod.ts';
-import { deleteRestorePod } from '../../steps/restore-pod.ts';
 import type { Step } from '../../steps/step.ts';
 
 export const firstMembers: Rule = {

@@ -2,12 +2,12 @@
 import { rfc3339 } from '../../../../values/time.ts';
 import { hasStarted, isFormer, latchedClusterID } from '../../assess/identity.ts';
 import { awaitsTicket, namesOf } from '../../assess/members.ts';
-import { kubectl } from '../../gates/kubectl.ts';
+import { kubectl } from '../../gates/commands.ts';
 import { actIfAny, stalled, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Latch } from '../../observed/latch.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { latchStep } from '../../steps/latch.ts';
+import { latchStep } from '../../steps/claim.ts';
 import { touch } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';

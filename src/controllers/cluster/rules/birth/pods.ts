@@ -1,25 +1,24 @@
 // Each member that has a PVC gets a Pod: also after a cold start, an eviction or a deleted Pod. A new Pod cannot start a second cluster,
 // because the ticket decides how etcd starts.
 import { listedShortly } from '../../../../values/sentence.ts';
-import { mayHavePod } from '../../assess/data.ts';
 import { startsUnchecked } from '../../assess/comparison.ts';
-import { isHibernated, specProblems } from '../../assess/effective-spec.ts';
-import { currentTLS, hasCertificates } from '../../assess/tls.ts';
-import { followsSpec } from '../../assess/trial.ts';
+import { mayHavePod } from '../../assess/data.ts';
 import { hasStarted, isFormer, isNewcomer, wasKnown } from '../../assess/identity.ts';
-import { differs, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { isReadyToStart, namesOf } from '../../assess/members.ts';
+import { differs, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
+import { currentTLS, hasCertificates } from '../../assess/tls.ts';
+import { followsSpec } from '../../assess/trial.ts';
+import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import type { Role } from '../../desired/names.ts';
+import { haveAllPlaces, isNew, versionOfNew, withoutPlace } from '../../gates/new-members.ts';
 import { act, actIfAny, wait, yielding, type Rule } from '../../gates/rule.ts';
-import { haveAllPlaces, isNew, withoutPlace } from '../../gates/places.ts';
-import { versionOfNew } from '../../gates/version-of-new.ts';
-import { whyPodsStay } from '../../gates/terminating-pods.ts';
+import { whyPodsStay } from '../../gates/terminating.ts';
 import { versionAllowedNow } from '../../gates/version-gate.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { deletePod } from '../../steps/pod.ts';
 import { createPodStep, stepsToUpdate } from '../../steps/member.ts';
+import { deletePod } from '../../steps/pod.ts';
 import { targetOf, type Step } from '../../steps/step.ts';
 import { renewTicket } from '../../steps/ticket.ts';
 

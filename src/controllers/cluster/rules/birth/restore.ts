@@ -2,25 +2,24 @@
 // as learners.
 import { annotations } from '../../../../crd/labels.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { isHibernated } from '../../assess/effective-spec.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { isReadyToStart } from '../../assess/members.ts';
 import { hasOtherClaim } from '../../assess/newcomers.ts';
 import { survivorOf } from '../../assess/survivor.ts';
 import { troubleOf } from '../../assess/troubles.ts';
 import { canGrow } from '../../assess/volumes.ts';
-import { kubectl } from '../../gates/kubectl.ts';
-import { startsEmpty } from '../../gates/first-members.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import { kubectl } from '../../gates/commands.ts';
+import { startsEmpty } from '../../gates/new-members.ts';
 import { dataIn, restoreData, waitForData, whatIsMissing, type Purpose } from '../../gates/restore.ts';
 import { act, actIfAny, stalled, wait, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { deleteClaim, placeLatch } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
-import { deleteClaim } from '../../steps/claim.ts';
-import { placeLatch } from '../../steps/latch.ts';
 import { makeMemberToRestore } from '../../steps/member.ts';
+import { deleteRestorePod } from '../../steps/other-pods.ts';
 import { touch } from '../../steps/pod.ts';
-import { deleteRestorePod } from '../../steps/restore-pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
 

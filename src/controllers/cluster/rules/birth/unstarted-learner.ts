@@ -5,8 +5,8 @@ import { crashesOnSpec, isStuck } from '../../assess/down.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
-  healthyVoters,
   awaitsTicket,
+  healthyVoters,
   isLearner,
   leaderOf,
   listedPeers,
@@ -16,14 +16,14 @@ import {
 import { seenFor, seenSince, stuckStreak } from '../../assess/streaks.ts';
 import { changedFields } from '../../assess/trial.ts';
 import { fullTroubleOf, nodeTrouble } from '../../assess/troubles.ts';
-import { matchesDesired } from '../../desired/matches-desired.ts';
 import { joinTicket } from '../../desired/ticket.ts';
-import { kubectl } from '../../gates/kubectl.ts';
+import { matchesDesired } from '../../desired/user-fields.ts';
+import { kubectl } from '../../gates/commands.ts';
 import { leavingOf } from '../../gates/leaving.ts';
 import { act, actIfAny, stalled, wait, waitUntil, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { latchStep, placeOf } from '../../steps/latch.ts';
+import { latchStep, placeOf } from '../../steps/claim.ts';
 import { touch } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { ticketOptions, writeTicket } from '../../steps/ticket.ts';

@@ -1,8 +1,10 @@
 // Users, roles and passwords in etcd follow the spec. Authentication is turned on last, so no application loses its access.
 // Danger avoided: an operator that etcd refuses. So authentication is on only while every member knows the operator by its certificate.
+import { same } from '../../../../values/same.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
 import {
   authChanges,
+  authNotes,
   hasUsers,
   isAuthOn,
   isAuthOver,
@@ -17,14 +19,12 @@ import { clusterName } from '../../assess/identity.ts';
 import { isHealthy, isVoter } from '../../assess/members.ts';
 import { membersBehind } from '../../assess/outdated.ts';
 import { currentTLS } from '../../assess/tls.ts';
-import { authNotes } from '../../desired/auth.ts';
 import { wantedTLS } from '../../desired/tls.ts';
-import { kubectl } from '../../gates/kubectl.ts';
+import { kubectl } from '../../gates/commands.ts';
 import { act, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
 import { nameOfPassword, notesKey, type AuthNotes } from '../../observed/auth.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { AuthStep } from '../../steps/auth.ts';
-import { same } from '../../../../values/same.ts';
 
 export const authentication: Rule = {
   name: 'authentication',

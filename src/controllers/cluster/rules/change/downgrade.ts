@@ -4,11 +4,11 @@
 // redundancy.
 import { isMinorAbove } from '../../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../../etcd/versions.ts';
-import { wantedSize } from '../../assess/effective-spec.ts';
 import { answerOf, isVoter, namesOf } from '../../assess/members.ts';
 import { isPostponed } from '../../assess/outdated.ts';
 import { downgradeTo, upgradePath } from '../../assess/upgrade-path.ts';
-import { etcdctl } from '../../gates/etcdctl.ts';
+import { wantedSize } from '../../assess/wanted.ts';
+import { etcdctl } from '../../gates/commands.ts';
 import { neverReturns, stayingLearner, stayingVoters } from '../../gates/leaving.ts';
 import { wait, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
 import { cancelDowngrade } from '../../gates/version-gate.ts';

@@ -2,10 +2,10 @@
 // waits for their results.
 import { listedShortly } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { isChecked, isOfToday, noRoomMs, versionsToCome, whyUncheckable } from '../../assess/new-images.ts';
-import { isOnDeadNode } from '../../assess/nodes.ts';
+import { isOnDeadNode } from '../../assess/members.ts';
 import { desiredImagePod } from '../../desired/image-pod.ts';
 import { imagePodName } from '../../desired/names.ts';
+import { isChecked, isOfToday, noRoomMs, versionsToCome, whyUncheckable } from '../../gates/images.ts';
 import { actIfAny, type Rule } from '../../gates/rule.ts';
 import type { ImagePodFacts } from '../../observed/image-pod.ts';
 import type { Member } from '../../observed/member.ts';

@@ -6,38 +6,43 @@ import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
 import { caughtUp, isDown, isRestarting, specFailsToStart } from '../../assess/down.ts';
-import { wantedSize } from '../../assess/effective-spec.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import {
   answerOf,
   healthyVoters,
   isHealthy,
   isLearner,
+  isOnDeadNode,
   isVoter,
   lagOf,
   leaderOf,
-  voterCount,
   namesOf,
+  voterCount,
 } from '../../assess/members.ts';
 import { newcomers } from '../../assess/newcomers.ts';
-import { isOnDeadNode } from '../../assess/nodes.ts';
 import { isBehind, isOutdated, needsNewPod } from '../../assess/outdated.ts';
 import { isAskedToRestart, whoAsks, whyRestart as whyRestartAnyway } from '../../assess/restart.ts';
 import { downStreak, seenFor, unwellStreak } from '../../assess/streaks.ts';
-import { fullTroubleOf } from '../../assess/troubles.ts';
 import { changedFields, trialOf } from '../../assess/trial.ts';
+import { fullTroubleOf } from '../../assess/troubles.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
 import { awaitsNewPod } from '../../assess/volumes.ts';
-import { isHeldByNode, waitForNode } from '../../gates/cordoned.ts';
-import { budgetAllows, endWithinBudget, isCounted } from '../../gates/disruption-budget.ts';
+import { wantedSize } from '../../assess/wanted.ts';
 import { handOverBefore } from '../../gates/handover.ts';
 import { imageGate, trialInWords } from '../../gates/images.ts';
 import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
-import { outsideWindows } from '../../gates/maintenance-window.ts';
+import {
+  budgetAllows,
+  endWithinBudget,
+  isCounted,
+  isHeldByNode,
+  outsideWindows,
+  waitForNode,
+  wrongImage,
+  wrongVersionOf,
+} from '../../gates/restart.ts';
 import { actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { snapshotGate } from '../../gates/snapshot-gate.ts';
-import { versionAllowedNow, versionGate } from '../../gates/version-gate.ts';
-import { wrongImage, wrongVersionOf } from '../../gates/wrong-version.ts';
+import { snapshotGate, versionAllowedNow, versionGate } from '../../gates/version-gate.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { stepsToUpdate, type EndPod } from '../../steps/member.ts';

@@ -5,7 +5,7 @@ import { bytes } from '../../../../values/quantity.ts';
 import { whyVolumeLost } from '../../assess/data.ts';
 import { isFormer } from '../../assess/identity.ts';
 import { whyOtherMedium } from '../../assess/medium.ts';
-import { isHealthy, isVoter, leaderOf, presumedVoters, namesOf } from '../../assess/members.ts';
+import { isHealthy, isVoter, leaderOf, namesOf, presumedVoters } from '../../assess/members.ts';
 import { growsWithRestart } from '../../assess/outdated.ts';
 import { isDowngrading } from '../../assess/upgrade-path.ts';
 import {
@@ -20,7 +20,7 @@ import {
   type OnVolume,
 } from '../../assess/volumes.ts';
 import { isReplacedForSpec, leavingMembers } from '../../gates/leaving.ts';
-import { outsideWindows } from '../../gates/maintenance-window.ts';
+import { outsideWindows } from '../../gates/restart.ts';
 import { act, stalled, wait, yielding, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';

@@ -1,12 +1,12 @@
 // The deletion of a cluster: the operator deletes or keeps the PVCs, as the spec says at this moment. Kubernetes deletes the rest.
 import { labels } from '../../../../crd/labels.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
-import { deletesPVCs, finalizersOf, hasFinalizer, isBeingDeleted } from '../../assess/deletion.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { isOnDeadNode } from '../../assess/nodes.ts';
-import { kubectl } from '../../gates/kubectl.ts';
+import { isOnDeadNode } from '../../assess/members.ts';
+import { deletesPVCs, finalizersOf, hasFinalizer, isBeingDeleted } from '../../assess/wanted.ts';
+import { kubectl } from '../../gates/commands.ts';
 import { act, actIfAny, wait, type Act, type Rule, type Verdict } from '../../gates/rule.ts';
-import { whyPodsStay } from '../../gates/terminating-pods.ts';
+import { whyPodsStay } from '../../gates/terminating.ts';
 import { isSetAside } from '../../observed/latch.ts';
 import { hasNoOwner } from '../../observed/metadata.ts';
 import type { Observed } from '../../observed/observed.ts';

@@ -1,5 +1,5 @@
 // Our finalizer is on the EtcdCluster exactly while its PVCs are to be deleted with it. It is set before there is any PVC.
-import { deletesPVCs, hasFinalizer, isBeingDeleted } from '../../assess/deletion.ts';
+import { deletesPVCs, hasFinalizer, isBeingDeleted } from '../../assess/wanted.ts';
 import { act, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 

@@ -1,11 +1,11 @@
 // Size 0: no member runs, and the PVCs stay. The members stay in the membership list of etcd, and continue with their data later.
 import { listedShortly } from '../../../../values/sentence.ts';
-import { isHibernated } from '../../assess/effective-spec.ts';
 import { areFirstMembersFinal, isFormer, latchedClusterID } from '../../assess/identity.ts';
 import { namesOf } from '../../assess/members.ts';
-import { kubectl, thisCluster } from '../../gates/kubectl.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import { kubectl, thisCluster } from '../../gates/commands.ts';
 import { actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { whyPodsStay } from '../../gates/terminating-pods.ts';
+import { whyPodsStay } from '../../gates/terminating.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { deletePod } from '../../steps/pod.ts';

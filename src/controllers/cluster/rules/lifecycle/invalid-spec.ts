@@ -1,6 +1,6 @@
 // Admission checks one edit and not the history, and cannot read every value. The operator checks the rest: src/crd/validate.ts.
-import { specProblems } from '../../assess/effective-spec.ts';
 import { areFirstMembersFinal } from '../../assess/identity.ts';
+import { specProblems } from '../../assess/wanted.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
 
 export const invalidSpec: Rule = {

@@ -1,9 +1,9 @@
 // Objects that the operator did not create, with a name that this cluster needs. Members keep running.
 import { listedShortly } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
-import { kubectl } from '../../gates/kubectl.ts';
-import { waitForOldCluster } from '../../gates/old-cluster.ts';
+import { kubectl } from '../../gates/commands.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
+import { waitForOldCluster } from '../../gates/terminating.ts';
 
 export const nameConflict: Rule = {
   name: 'name-conflict',

@@ -1,8 +1,8 @@
 // While a cluster is paused, the operator changes nothing and repairs nothing.
 import { annotations, isPausedByAnnotation } from '../../../../crd/labels.ts';
-import { isHibernated, isPaused } from '../../assess/effective-spec.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
-import { kubectl, thisCluster } from '../../gates/kubectl.ts';
+import { isHibernated, isPaused } from '../../assess/wanted.ts';
+import { kubectl, thisCluster } from '../../gates/commands.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 
 export const pause: Rule = {

@@ -4,13 +4,13 @@ import { annotations, labels } from '../../../../crd/labels.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { namesOf } from '../../assess/members.ts';
-import { ownerReferences } from '../../desired/metadata.ts';
 import { memberLabels } from '../../desired/names.ts';
-import { kubectl, thisCluster } from '../../gates/kubectl.ts';
-import { waitForOldCluster } from '../../gates/old-cluster.ts';
+import { ownerReferences } from '../../desired/user-fields.ts';
+import { kubectl, thisCluster } from '../../gates/commands.ts';
 import { actIfAny, stalled, type Rule, type Verdict } from '../../gates/rule.ts';
+import { waitForOldCluster } from '../../gates/terminating.ts';
+import type { Retained } from '../../observed/claim.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { Retained } from '../../observed/retained.ts';
 import { targetOf, type Step } from '../../steps/step.ts';
 
 export const retained: Rule = {

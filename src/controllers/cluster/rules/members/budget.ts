@@ -1,11 +1,14 @@
-// The PodDisruptionBudget follows the existing voters, not the wanted size. It rises before a learner becomes a voter,
-// and falls after a removal.
+// The PodDisruptionBudget leaves a quorum of the voters that exist, not of the wanted size. It rises before a learner becomes
+// a voter, and falls after a removal.
+import { labels } from '../../../../crd/labels.ts';
+import { quorum } from '../../../../etcd/quorum.ts';
 import type { Budget } from '../../../../kube/objects.ts';
 import { caughtUp } from '../../assess/down.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { isLearner, lagOf, neverJoined, voterCount } from '../../assess/members.ts';
-import { desiredBudget, minAvailable } from '../../desired/budget.ts';
-import { matchesDesired } from '../../desired/matches-desired.ts';
+import { clusterLabels, type ClusterName, type Role } from '../../desired/names.ts';
+import { memberSelector } from '../../desired/services.ts';
+import { matchesDesired, ownedMetadata } from '../../desired/user-fields.ts';
 import { leavingOf } from '../../gates/leaving.ts';
 import { act, type Act, type Rule } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -50,4 +53,23 @@ function apply({ budget }: Observed, desired: Budget): Act | undefined {
   return act('ApplyingBudget', message, [
     { kind: 'ApplyBudget', budget: desired, ...(uid === undefined ? {} : { uid }) },
   ]);
+}
+
+export const minAvailable = (voters: number): number => quorum(voters);
+
+/** No budget for a single voter: its node could never be drained. */
+export function desiredBudget({ cluster, voters }: { cluster: ClusterName; voters: number }): Budget | undefined {
+  if (voters <= 1) return undefined;
+  const voter: Role = 'voter';
+  return {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: ownedMetadata(cluster, cluster.name, clusterLabels(cluster)),
+    spec: {
+      minAvailable: minAvailable(voters),
+      selector: { matchLabels: { ...memberSelector(cluster), [labels.role]: voter } },
+      // A voter that is not ready can be evicted only while the others are a quorum.
+      unhealthyPodEvictionPolicy: 'IfHealthyBudget',
+    },
+  };
 }

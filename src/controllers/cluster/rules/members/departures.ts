@@ -1,14 +1,14 @@
 // Voters that never come back leave when a replacement is ready. Voters that still serve leave when enough others vote.
 // Each removal changes quorum, so all checks are about the cluster after it.
 import { failuresTolerated, mayRemoveVoter } from '../../../../etcd/quorum.ts';
-import { disconnectedWithout, isDisconnected } from '../../assess/connections.ts';
 import { isRaised } from '../../assess/alarms.ts';
-import { unwellBeside } from '../../assess/corruption.ts';
-import { wantedSize } from '../../assess/effective-spec.ts';
+import { unwellBeside } from '../../assess/comparison.ts';
+import { disconnectedWithout, isDisconnected } from '../../assess/connections.ts';
 import {
   healthyVoters,
   isHealthy,
   isLearner,
+  isOnDeadNode,
   isVoter,
   leaderOf,
   namesOf,
@@ -16,17 +16,17 @@ import {
   whyNoLeader,
 } from '../../assess/members.ts';
 import { heldNewcomers, learnerOf, mayAdd, mayVote, newcomers, replacements } from '../../assess/newcomers.ts';
-import { isOnDeadNode } from '../../assess/nodes.ts';
 import { leadsStreak, seenSince } from '../../assess/streaks.ts';
 import { whoIsNot } from '../../assess/troubles.ts';
+import { wantedSize } from '../../assess/wanted.ts';
 import { corruptVoters, isCopyInDoubt, isWithoutRoom, leavesFirst } from '../../gates/corrupt.ts';
 import { handOverBefore } from '../../gates/handover.ts';
-import { becauseOf, neverReturns, leavingMembers, leavingOf, removalOf, stayingVoters } from '../../gates/leaving.ts';
+import { becauseOf, leavingMembers, leavingOf, neverReturns, removalOf, stayingVoters } from '../../gates/leaving.ts';
 import { act, actIfAny, wait, type Rule, type Verdict } from '../../gates/rule.ts';
 import { isSetAside } from '../../observed/latch.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { latchStep } from '../../steps/latch.ts';
+import { latchStep } from '../../steps/claim.ts';
 import type { Step } from '../../steps/step.ts';
 
 export const departures: Rule = {

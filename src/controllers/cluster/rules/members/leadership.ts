@@ -1,16 +1,23 @@
 // A transfer of leadership takes milliseconds. An election stops writes for about a second.
-import { reportsConnection, leaderMisjudges } from '../../assess/connections.ts';
 import { votersWithRightData } from '../../assess/comparison.ts';
+import { leaderMisjudges, reportsConnection } from '../../assess/connections.ts';
 import { isInMemory } from '../../assess/medium.ts';
-import { canHandOver, healthyVoters, isLearner, leaderOf, namesOf, voterCount } from '../../assess/members.ts';
-import { isOnCordonedNode } from '../../assess/nodes.ts';
-import { acceptedTasks } from '../../assess/tasks.ts';
+import {
+  canHandOver,
+  healthyVoters,
+  isLearner,
+  isOnCordonedNode,
+  leaderOf,
+  namesOf,
+  voterCount,
+} from '../../assess/members.ts';
+import { acceptedTasks } from '../../assess/wanted.ts';
 import { corruptVoters } from '../../gates/corrupt.ts';
 import { leaderCandidates } from '../../gates/handover.ts';
-import { moveLeaderTo } from '../../steps/membership.ts';
 import { act, actIfAny, yielding, type Rule } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
+import { moveLeaderTo } from '../../steps/etcd.ts';
 import { deletePod } from '../../steps/pod.ts';
 
 export const leadership: Rule = {

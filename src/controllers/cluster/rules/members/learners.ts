@@ -4,7 +4,6 @@ import { replaceAfterMs } from '../../../../crd/recovery.ts';
 import { peerPort } from '../../../../etcd/arguments.ts';
 import { isConnected } from '../../assess/connections.ts';
 import { caughtUp, isAnnouncing } from '../../assess/down.ts';
-import { wantedSize } from '../../assess/effective-spec.ts';
 import { isLatched } from '../../assess/identity.ts';
 import {
   healthyVoters,
@@ -20,11 +19,12 @@ import {
 import { heldNewcomers, mayVote, newcomers } from '../../assess/newcomers.ts';
 import { quietStreak, seenFor, seenSince, silentStreak, stuckStreak } from '../../assess/streaks.ts';
 import { fullTroubleOf, whoIsNot } from '../../assess/troubles.ts';
+import { wantedSize } from '../../assess/wanted.ts';
 import { becauseOf, leavingOf, type Leaving } from '../../gates/leaving.ts';
 import { act, wait, waitUntil, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { latchStep } from '../../steps/latch.ts';
+import { latchStep } from '../../steps/claim.ts';
 
 export const learners: Rule = {
   name: 'learners',

@@ -1,19 +1,19 @@
 // First the Pod, the ticket and the Service of a removed member are deleted, then its PVC.
 import { listed } from '../../../../values/sentence.ts';
 import { mayHavePod } from '../../assess/data.ts';
-import { wantedSize } from '../../assess/effective-spec.ts';
 import { clusterName, hasStarted, isRemoved } from '../../assess/identity.ts';
 import { healthyVoters } from '../../assess/members.ts';
 import { deletedPodsOf, onSilentNodes } from '../../assess/troubles.ts';
+import { wantedSize } from '../../assess/wanted.ts';
 import { act, actIfAny, wait, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Removal } from '../../observed/latch.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { latchStep } from '../../steps/latch.ts';
+import { latchStep } from '../../steps/claim.ts';
+import { deleteService } from '../../steps/objects.ts';
 import { deletePod } from '../../steps/pod.ts';
-import { deleteService } from '../../steps/service.ts';
-import { deleteTicket } from '../../steps/ticket.ts';
 import type { Step } from '../../steps/step.ts';
+import { deleteTicket } from '../../steps/ticket.ts';
 
 export const leftovers: Rule = {
   name: 'leftovers',

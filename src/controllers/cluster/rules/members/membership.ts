@@ -6,7 +6,7 @@ import { isStray, leaderOf, whyNoLeader } from '../../assess/members.ts';
 import { divergedStreak, seenFor, seenSince, strayStreak } from '../../assess/streaks.ts';
 import { containerName } from '../../desired/container.ts';
 import { act, stalled, wait, waitUntil, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { ListedMember } from '../../observed/membership.ts';
+import type { ListedMember } from '../../observed/answer.ts';
 import type { Observed } from '../../observed/observed.ts';
 
 export const membership: Rule = {

@@ -1,17 +1,16 @@
 // New members are prepared side by side, and join etcd one after another. The rule `departures` removes voters.
 import { listedShortly } from '../../../../values/sentence.ts';
-import { wantedSize } from '../../assess/effective-spec.ts';
 import { isNewcomer } from '../../assess/identity.ts';
 import { isHealthy, isReadyToStart, isVoter, leaderOf, namesOf, whyNoLeader } from '../../assess/members.ts';
 import { hasOtherStorage, heldNewcomers, isOverdue, learnerOf, mayAdd, newcomers } from '../../assess/newcomers.ts';
 import { whoIsNot } from '../../assess/troubles.ts';
 import { downgradeTo } from '../../assess/upgrade-path.ts';
+import { wantedSize } from '../../assess/wanted.ts';
+import { kubectl } from '../../gates/commands.ts';
 import { mayJoin } from '../../gates/corrupt.ts';
-import { kubectl } from '../../gates/kubectl.ts';
 import { leavingOf, stayingLearner, stayingVoters } from '../../gates/leaving.ts';
-import { withoutPlace } from '../../gates/places.ts';
+import { versionOfNew, withoutPlace } from '../../gates/new-members.ts';
 import { act, actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { versionOfNew } from '../../gates/version-of-new.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { freshNames, makeMember, unmakeMember } from '../../steps/member.ts';

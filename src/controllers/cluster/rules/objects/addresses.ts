@@ -5,7 +5,7 @@ import { isFormer } from '../../assess/identity.ts';
 import { actIfAny, yielding, type Rule } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { applyMemberService } from '../../steps/service.ts';
+import { applyMemberService } from '../../steps/objects.ts';
 import { targetOf } from '../../steps/step.ts';
 
 export const addresses: Rule = {

@@ -11,7 +11,7 @@ import { actIfAny, yielding, type Rule } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import { notesOfOthers, type Notes } from '../../observed/metadata.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { MetadataStep } from '../../steps/metadata.ts';
+import type { MetadataStep } from '../../steps/objects.ts';
 import { targetOf, type Step } from '../../steps/step.ts';
 
 export const metadata: Rule = {

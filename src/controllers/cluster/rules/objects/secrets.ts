@@ -1,8 +1,8 @@
 // Secrets for TLS that are missing, wrong, or belong to others, while the members still have good certificates. Everything else is more urgent.
-import { isHibernated } from '../../assess/effective-spec.ts';
 import { haveAllCertificates } from '../../assess/tls.ts';
+import { isHibernated } from '../../assess/wanted.ts';
 import type { Rule } from '../../gates/rule.ts';
-import { wrongSecret } from '../../gates/wrong-secret.ts';
+import { wrongSecret } from '../../gates/tls.ts';
 
 export const secrets: Rule = {
   name: 'secrets',

@@ -1,11 +1,10 @@
 // Ends the alarm CORRUPT when all members that serve clients have the same data, and reports the other alarms of etcd.
 import { isRaised, raised } from '../../assess/alarms.ts';
-import { isStoppedByCheck } from '../../assess/comparison.ts';
-import { areAllEqual, unwellBeside } from '../../assess/corruption.ts';
+import { areAllEqual, isStoppedByCheck, unwellBeside } from '../../assess/comparison.ts';
 import { isDown } from '../../assess/down.ts';
 import { leaderOf, whyNoLeader } from '../../assess/members.ts';
 import { whoIsNot } from '../../assess/troubles.ts';
-import { etcdctl } from '../../gates/etcdctl.ts';
+import { etcdctl } from '../../gates/commands.ts';
 import { actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
 import { isSetAside } from '../../observed/latch.ts';
 import type { Member } from '../../observed/member.ts';

@@ -1,20 +1,22 @@
 // Finds members whose data differs, and keeps clients away from them. The rule `departures` replaces a member with other data than most voters.
 import { isRaised } from '../../assess/alarms.ts';
 import {
+  areAllEqual,
   awaitsComparison,
   doubts,
   groupsByData,
   hasFailedCheck,
+  isUndecided,
+  outvoted,
   votersWithRightData,
 } from '../../assess/comparison.ts';
-import { areAllEqual, isUndecided, outvoted } from '../../assess/corruption.ts';
 import { isDown } from '../../assess/down.ts';
 import { healthyVoters, namesOf, voterCount, voters } from '../../assess/members.ts';
 import { corruptVoters } from '../../gates/corrupt.ts';
 import { actIfAny, stalled, wait, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { latchStep } from '../../steps/latch.ts';
+import { latchStep } from '../../steps/claim.ts';
 import { restoreBootCheck } from '../../steps/ticket.ts';
 
 export const integrity: Rule = {

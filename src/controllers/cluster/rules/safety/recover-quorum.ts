@@ -1,25 +1,24 @@
 // So many members have lost their data that the others are no quorum. The cluster continues with what is left, as a new etcd cluster. The rule
 // `restore-in-place` then ends the old members, and the rule `restore` starts the first new one.
 import { candidates, whyNotRecovered } from '../../../../crd/recovery.ts';
-import { quorum } from '../../../../etcd/quorum.ts';
 import { mostQuota, roundedUp } from '../../../../etcd/arguments.ts';
+import { quorum } from '../../../../etcd/quorum.ts';
 import { olderFirst } from '../../../../etcd/upgrade-path.ts';
 import { exactBytes, wholeQuantity } from '../../../../values/quantity.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
-import { answerOf, namesOf, presumedVoters } from '../../assess/members.ts';
-import { isOnDeadNode } from '../../assess/nodes.ts';
+import { answerOf, isOnDeadNode, namesOf, presumedVoters } from '../../assess/members.ts';
 import { dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { targetTLS } from '../../assess/tls.ts';
 import { quotaOf } from '../../desired/arguments.ts';
-import { firstMembersOf } from '../../gates/first-members.ts';
+import { firstMembersOf } from '../../gates/new-members.ts';
 import { decisionOf, type Decision } from '../../gates/quorum-loss.ts';
 import { unknownImage, waitForCertificates } from '../../gates/restore.ts';
 import { act, type Rule, type Verdict } from '../../gates/rule.ts';
+import type { Retained } from '../../observed/claim.ts';
 import { isDoubted } from '../../observed/latch.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { Retained } from '../../observed/retained.ts';
 import { freshNames } from '../../steps/member.ts';
 
 export const recoverQuorum: Rule = {

@@ -2,7 +2,7 @@
 // The restarts for that need no user. Everything else waits.
 import { namesOf, voters } from '../../assess/members.ts';
 import { wantedTLS } from '../../desired/tls.ts';
-import { kubectl, thisCluster } from '../../gates/kubectl.ts';
+import { kubectl, thisCluster } from '../../gates/commands.ts';
 import { stalled, wait, type Rule } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 

@@ -1,7 +1,12 @@
-// Deleted Pods that stay, because their node does not answer. The operator never force-deletes them: two processes could then run as one
-// member. Pure.
+// Waits for objects that are being deleted. Pure.
 import { listedShortly } from '../../../values/sentence.ts';
+import { clusterName } from '../assess/identity.ts';
 import type { Observed } from '../observed/observed.ts';
+import { kubectl } from './commands.ts';
+import { wait, type Held, type Lacks } from './rule.ts';
+
+// Deleted Pods that stay, because their node does not answer. The operator never force-deletes them: two processes could then run as one
+// member.
 
 /** A member, or the Pod that restores a snapshot. */
 interface OnNode {
@@ -25,3 +30,17 @@ export function whyPodsStay(o: Observed, members: readonly OnNode[]): { next?: s
 /** Also where the operator is not allowed to read Nodes. */
 const isSilent = ({ nodes }: Observed, node: string): boolean =>
   nodes[node]?.ready !== true && nodes[node]?.gone !== true;
+
+// The wait for an earlier cluster with the same name that is still being deleted.
+
+/** `objects`: as kubectl takes them, for example `pod/shop-abcde`. */
+export const waitForOldCluster = (o: Observed, objects: readonly string[], lacks: Lacks): Held =>
+  wait(
+    'WaitingForOldCluster',
+    `The old cluster "${clusterName(o).name}" is still being deleted. These objects are left: ${listedShortly(objects)}.`,
+    {
+      next: 'The new cluster continues when these objects are deleted.',
+      action: `If this takes minutes, run ${kubectl(o, `delete ${objects.join(' ')}`)}.`,
+      lacks,
+    },
+  );

@@ -1,7 +1,34 @@
-// The snapshot that the operator takes before the version changes, as its own controller reports it. Pure.
+// The snapshots of a cluster, as their own controllers report them. Pure.
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
 import { natureOf } from '../../../crd/reasons.ts';
 import { milliseconds } from '../../../values/time.ts';
+
+// The schedules that take snapshots of a cluster, as their own controller reports them.
+
+export interface ScheduleFacts {
+  readonly name: string;
+  readonly schedule: string;
+  readonly timeZone: string;
+  /** The newest good snapshot. `at`: milliseconds since the epoch. */
+  readonly lastSnapshot?: { readonly name: string; readonly at: number };
+  /** The newest snapshot cannot be used: a restore had other data than the cluster. */
+  readonly isRejected?: true;
+}
+
+export function scheduleFacts({ metadata, spec, status }: EtcdSnapshotSchedule): ScheduleFacts {
+  const { lastSnapshot: name, lastSuccessfulTime: time, conditions = [] } = status ?? {};
+  const isRejected = conditions.some(({ type, reason }) => type === 'Ready' && reason === 'VerificationFailed');
+  return {
+    name: metadata?.name ?? '',
+    schedule: spec.schedule,
+    timeZone: spec.timeZone ?? 'UTC',
+    ...(isRejected ? { isRejected } : {}),
+    ...(name === undefined || time === undefined ? {} : { lastSnapshot: { name, at: milliseconds(time) } }),
+  };
+}
+
+// The snapshot that the operator takes before the version changes, as its own controller reports it.
 
 export interface VersionSnapshot {
   readonly name: string;

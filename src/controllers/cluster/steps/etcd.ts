@@ -1,4 +1,4 @@
-// Steps that change the membership, the version or the alarms of etcd. Each request goes to a member that has answered in this look.
+// Steps that change the membership, the version, the alarms or the databases of etcd. Each request goes to a member that has answered in this look.
 import { Bug } from '../../../errors.ts';
 import { endpointOf, fromHex } from '../../../etcd/endpoint.ts';
 import type { Alarm } from '../../../etcd/etcd.ts';
@@ -99,3 +99,20 @@ export function endpoint(o: Observed, name: string) {
   const secret = identityOf(cluster, member.pod?.tls);
   return endpointOf({ name, host, serverName: memberHost(cluster, name), clusterID, memberID, ...secret });
 }
+
+export type SpaceStep =
+  /** Ends when `member` has deleted the old values. The other members delete them too, some earlier and some later. */
+  | { readonly kind: 'Compact'; readonly member: string; readonly revision: number }
+  /** The member answers no client until this is done. */
+  | { readonly kind: 'Defragment'; readonly member: string };
+
+export const spaceSteps: Definitions<SpaceStep> = {
+  Compact: {
+    execute: ({ etcd }, o, { member, revision }) => etcd.compact(endpoint(o, member), BigInt(revision)),
+    words: ({ member, revision }) => `asks ${member} to delete values that are older than revision ${String(revision)}`,
+  },
+  Defragment: {
+    execute: ({ etcd }, o, { member }) => etcd.defragment(endpoint(o, member)),
+    words: ({ member }) => `asks ${member} to give the unused space of its database back to the disk`,
+  },
+};

@@ -1,11 +1,14 @@
-// What the spec asks for, as far as the operator can apply it. Pure.
+// What people ask for: the spec as far as the operator can apply it, a deletion, maintenance windows, and EtcdOperations. Pure.
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
-import { isPausedByAnnotation } from '../../../crd/labels.ts';
+import type { OperationType } from '../../../crd/etcdoperation.ts';
+import { isPausedByAnnotation, retentionFinalizer } from '../../../crd/labels.ts';
 import { problems } from '../../../crd/validate.ts';
+import { closedAt, type Closed } from '../../../crd/windows.ts';
 import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
 import type { Observed } from '../observed/observed.ts';
+import type { Task } from '../observed/operation.ts';
 import { areFirstMembersFinal, latchedVersion } from './identity.ts';
-import { mediaOf } from './medium.ts';
+import { hasClaims, mediaOf } from './medium.ts';
 import { presumedVoters, voterCount } from './members.ts';
 
 /** What is wrong with the spec although the API server has accepted it, as sentences. */
@@ -48,3 +51,23 @@ export const isPaused = ({ cluster }: Observed): boolean => cluster.spec.paused 
 
 /** No member is to run. An invalid spec neither stops nor starts a cluster. */
 export const isHibernated = (o: Observed): boolean => effectiveSize(o) === 0;
+
+export const isBeingDeleted = (o: Observed): boolean => o.cluster.metadata?.deletionTimestamp !== undefined;
+export const finalizersOf = (o: Observed): readonly string[] => o.cluster.metadata?.finalizers ?? [];
+export const hasFinalizer = (o: Observed): boolean => finalizersOf(o).includes(retentionFinalizer);
+
+/** By the spec as it is now: the user can still change it to keep the PVCs that are left. */
+export const deletesPVCs = (o: Observed): boolean =>
+  hasClaims(o) && o.cluster.spec.storage.retention.whenDeleted === 'Delete';
+
+// Whether changes wait for a maintenance window. Repairs never wait.
+
+export type Seen = Pick<Observed, 'cluster' | 'now' | 'restart'>;
+
+/** Undefined: a window is open, the spec has none, or an EtcdOperation ignores them. */
+export const closedNow = ({ cluster: { spec }, now, restart }: Seen): Closed | undefined =>
+  restart?.ignoresWindows === true ? undefined : closedAt(spec.maintenance?.windows ?? [], now);
+
+/** Tasks of this type, from the moment that they cannot be refused any more. */
+export const acceptedTasks = ({ tasks = [] }: Pick<Observed, 'tasks'>, type: OperationType): readonly Task[] =>
+  tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);

@@ -1,9 +1,16 @@
-// Commands of etcdctl for the user. Pure.
+// Commands of kubectl and etcdctl for the user. Pure.
+import { etcdClusters, group } from '../../../crd/kinds.ts';
 import { isAuthOn } from '../assess/auth.ts';
 import { clusterName } from '../assess/identity.ts';
 import { clientService } from '../desired/names.ts';
 import type { Observed } from '../observed/observed.ts';
-import { kubectl } from './kubectl.ts';
+
+/** In the namespace of the cluster, ready to be copied. */
+export const kubectl = (o: Observed, command: string): string =>
+  `\`kubectl -n ${clusterName(o).namespace} ${command}\``;
+
+/** With the group, because other operators also have a kind EtcdCluster. */
+export const thisCluster = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
 
 /** Runs in the Pod of any member that serves clients. The user replaces PASSWORD: images of etcd cannot ask for one, because they have no `stty`. */
 export function etcdctl(o: Observed, command: string): string {

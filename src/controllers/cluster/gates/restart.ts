@@ -1,0 +1,127 @@
+// Why the restart of a member waits: the PodDisruptionBudget, a cordoned node, a maintenance window, or a wrong image. Pure.
+import { rfc3339 } from '../../../values/time.ts';
+import { answerOf, isOnCordonedNode, isVoter } from '../assess/members.ts';
+import { isOutdated, needsNewPod } from '../assess/outdated.ts';
+import { closedNow, type Seen } from '../assess/wanted.ts';
+import type { Member } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import type { EndPod } from '../steps/member.ts';
+import { deletePod, evictPod } from '../steps/pod.ts';
+import { kubectl } from './commands.ts';
+import { wait, waitUntil, type Held, type Verdict } from './rule.ts';
+import { versionAllowedNow } from './version-gate.ts';
+
+// Whether the PodDisruptionBudget allows the restart of a member that works, and how its Pod ends.
+//
+// The API server allows no eviction while another Pod is not Ready, also if etcd serves there again. The operator knows that from etcd, so it
+// does not wait for the kubelet. First it counts the disruption in the budget, as the API server does. From then on, no other tool can evict a
+// Pod. At its next look it deletes the Pod, if all other members still serve.
+
+/** Another tool can be evicting a Pod at this moment. An eviction would be refused, with a less helpful message. */
+export function budgetAllows(o: Observed, m: Member): Verdict | undefined {
+  if (!isBudgetCurrent(o))
+    return wait(
+      'WaitingForBudget',
+      `The restart of ${m.name} waits until Kubernetes has applied the changed PodDisruptionBudget.`,
+    );
+  if (!isUsedUp(o) || isCounted(o, m) || isUsedUpByUnreadyPod(o, m)) return undefined;
+  return wait(
+    'WaitingForBudget',
+    `The restart of ${m.name} waits: the PodDisruptionBudget allows no eviction now. Another Pod is being evicted, or is not Ready yet.`,
+  );
+}
+
+const isBudgetCurrent = ({ budget }: Observed): boolean =>
+  (budget?.status?.observedGeneration ?? 0) >= (budget?.metadata?.generation ?? 0);
+
+const isUsedUp = ({ budget }: Observed): boolean => budget?.status?.disruptionsAllowed === 0;
+
+/** The Pods that are about to end. */
+const counted = ({ budget }: Observed): readonly string[] => Object.keys(budget?.status?.disruptedPods ?? {});
+
+export const isCounted = (o: Observed, m: Member): boolean => counted(o).join() === m.name;
+
+/** The only cause is a Pod that is not Ready. No eviction is under way, and clients still reach another member. */
+function isUsedUpByUnreadyPod(o: Observed, m: Member): boolean {
+  const voters = o.members.filter(isVoter);
+  const ready = voters.filter(({ pod }) => pod?.ready === true);
+  const healthy = o.budget?.status?.currentHealthy ?? 0;
+  const isAlone = ready.every((other) => other === m);
+  return counted(o).length === 0 && ready.length < voters.length && healthy >= ready.length && !isAlone;
+}
+
+export const endWithinBudget =
+  (o: Observed): EndPod =>
+  (m) => {
+    if (!isUsedUp(o)) return evictPod(m);
+    if (isCounted(o, m)) return deletePod(m);
+    const { metadata: { resourceVersion = '' } = {}, status: { currentHealthy = 1 } = {} } = o.budget ?? {};
+    return [
+      { kind: 'CountDisruption', member: m.name, resourceVersion, healthy: currentHealthy - 1, at: rfc3339(o.now) },
+    ];
+  };
+
+// Restarts wait for cordoned nodes. A new Pod of the member gets no node if its volume belongs to this one.
+
+/** The member needs a new Pod, and its node accepts none. */
+export function isHeldByNode(o: Observed, m: Member): boolean {
+  const version = versionAllowedNow(o, m);
+  return version !== undefined && isOnCordonedNode(o, m) && needsNewPod(o, m, version);
+}
+
+export function waitForNode(o: Observed, m: Member): Held | undefined {
+  if (!isHeldByNode(o, m)) return undefined;
+  const node = m.pod?.node ?? '';
+  return wait('WaitingForNode', `${m.name} does not restart, because its node ${node} is cordoned.`, {
+    next: 'The member restarts when its node accepts Pods again, or when a drain moves the member.',
+    action: `After the maintenance of the node, run \`kubectl uncordon ${node}\`.`,
+  });
+}
+
+// Whether changes wait for a window of `spec.maintenance`. Repairs never ask.
+
+/**
+ * Undefined while changes are allowed. `message`: what waits. `meanwhile`: another sentence about the time until the
+ * window opens.
+ */
+export function outsideWindows(o: Seen, message: string, meanwhile = ''): Verdict | undefined {
+  const closed = closedNow(o);
+  if (closed === undefined) return undefined;
+  const { until } = closed;
+  if (until === undefined)
+    return wait('WaitingForWindow', message, {
+      next: `No maintenance window ever opens.${meanwhile}`,
+      action: 'Change the schedule in `spec.maintenance.windows`, or remove `spec.maintenance`.',
+    });
+  const next = `The next maintenance window opens at ${rfc3339(until)}.${meanwhile}`;
+  return waitUntil(until, wait('WaitingForWindow', message, { next }));
+}
+
+// Members whose image contains another version of etcd than the operator chose.
+
+/** The tag of an image can name another version than the image contains, or somebody changed the image in the Pod. */
+export function wrongVersionOf(o: Observed, m: Member): string | undefined {
+  const running = answerOf(m)?.version;
+  const { version } = m.latch;
+  if (isOutdated(o, m) || m.pod?.changing === true || running === undefined || version === undefined) return undefined;
+  return running === version ? undefined : `it runs etcd ${running} instead of ${version}`;
+}
+
+interface WrongImage {
+  readonly why: string;
+  readonly action: string;
+}
+
+/** `wrong`: members that run a wrong version. A new Pod has the image of the spec again. */
+export function wrongImage(o: Observed, wrong: readonly Member[]): WrongImage {
+  const changed = wrong.find(({ pod }) => pod?.imageReplaced === true);
+  return changed === undefined
+    ? {
+        why: 'An image contains another etcd version than its tag.',
+        action: 'Set `spec.image` to an image with the right version.',
+      }
+    : {
+        why: 'A person or another tool has changed the image of a Pod.',
+        action: `Run ${kubectl(o, `delete pod ${changed.name}`)}. The new Pod has the right image. To change the version, set \`spec.version\`.`,
+      };
+}

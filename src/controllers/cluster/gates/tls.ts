@@ -1,0 +1,65 @@
+// Waits because of TLS: a Secret is wrong, or members refuse the operator. Pure.
+import { currentTLS } from '../assess/tls.ts';
+import type { Member } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import { kubectl } from './commands.ts';
+import { stalled, wait, type Held, type Lacks } from './rule.ts';
+
+// What the controller of certificates has found wrong in a Secret. Members then wait for certificates, or keep those that they have.
+
+const again = 'The operator looks at the Secret again every 10 s.';
+
+/** `lacks`: absent if all certificates exist. */
+export const wrongSecret = (o: Observed, lacks?: Lacks): Held | undefined => refused(o, lacks) ?? wrong(o, lacks);
+
+function wrong({ cluster: { spec }, certificates }: Observed, lacks?: Lacks): Held | undefined {
+  const problem = certificates?.problems?.join(' ');
+  if (problem === undefined) return undefined;
+  if (lacks !== undefined && spec.tls?.client.issuer.type === 'CertManager')
+    return wait('WaitingForCertificates', problem, {
+      next: 'cert-manager writes this Secret. If this takes longer than a minute, look at its Certificate.',
+      lacks,
+    });
+  return stalled('WrongSecret', problem, {
+    next: lacks === undefined ? `Until then, certificates stay as they are. ${again}` : again,
+    action: 'Correct or delete the Secret, as the message says.',
+    lacks: lacks ?? [],
+  });
+}
+
+function refused({ certificates }: Observed, lacks: Lacks = []): Held | undefined {
+  if (certificates?.refusal === undefined) return undefined;
+  return stalled('MissingPermission', `The operator cannot issue or renew certificates: ${certificates.refusal}.`, {
+    next: 'The operator tries again at least every minute. Certificates stay valid until they end.',
+    action: 'Allow what the message names. The roles for that are in the Helm chart and in `manifests/rbac`.',
+    lacks,
+  });
+}
+
+// Members that end connections of the operator because of TLS. Then the network works, and clients probably have the same problem.
+
+/** `members`: those that run, and do not answer. Undefined: none of them has a problem with TLS. */
+export function tlsFailure(o: Observed, members: readonly Member[], lacks: Lacks): Held | undefined {
+  return withoutCertificate(members, lacks) ?? refusedByMembers(o, members, lacks);
+}
+
+function withoutCertificate(members: readonly Member[], lacks: Lacks): Held | undefined {
+  const found = members.find(({ answer }) => !answer.reachable && answer.withoutCertificate === true)?.answer;
+  if (found === undefined || found.reachable) return undefined;
+  return stalled('Unreachable', `The operator reaches no member: ${found.why}. Clients are probably not affected.`, {
+    next: 'The operator issues another certificate. If its CA was lost too, members must first restart with another CA.',
+    action:
+      'If this lasts for ten minutes, delete the Pods of the members, one after another. Wait until each new Pod runs.',
+    lacks,
+  });
+}
+
+function refusedByMembers(o: Observed, members: readonly Member[], lacks: Lacks): Held | undefined {
+  const found = members.find((m) => !m.answer.reachable && m.answer.ended === true && currentTLS(m).client !== 'Off');
+  if (found === undefined || found.answer.reachable) return undefined;
+  return stalled('TLSFailed', `Clients probably cannot connect. TLS fails with ${found.name}: ${found.answer.why}.`, {
+    next: 'The operator tries again at every look.',
+    action: `Look for "rejected connection" in the log: ${kubectl(o, `logs ${found.name}`)}. Then correct the Secrets that \`spec.tls\` names.`,
+    lacks,
+  });
+}

@@ -1,0 +1,160 @@
+// Steps on Services, on the PodDisruptionBudget, and on the metadata of any object.
+import {
+  budgets,
+  claims,
+  configMaps,
+  pods,
+  services,
+  type Budget,
+  type Kind,
+  type KubeObject,
+  type ObjectMeta,
+  type Service,
+} from '../../../kube/objects.ts';
+import { clusterName } from '../assess/identity.ts';
+import { desiredMemberService } from '../desired/services.ts';
+import { patchOf, type RemovedFields } from '../desired/user-fields.ts';
+import type { Member } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
+import { at, pairs, withUID, type Definitions } from './definition.ts';
+
+/** Creates the Service, or updates the one with this UID and removes what the spec no longer sets. */
+interface ApplyService {
+  readonly kind: 'ApplyService';
+  readonly service: Service;
+  readonly uid?: string;
+  readonly without?: RemovedFields;
+  /** Labels to remove from the selector. */
+  readonly addedSelectors?: readonly string[];
+}
+
+export type ServiceStep =
+  | ApplyService
+  /** Deletes the Service of a member that has left. */
+  | { readonly kind: 'DeleteService'; readonly member: string; readonly uid: string };
+
+export const serviceSteps: Definitions<ServiceStep> = {
+  ApplyService: {
+    execute({ kube }, o, { service, uid, without, addedSelectors = [] }) {
+      if (uid === undefined) return kube.create(services, service);
+      const { metadata, spec } = withUID(service, uid);
+      const selector = { ...Object.fromEntries(addedSelectors.map((name) => [name, null])), ...spec?.selector };
+      // Kubernetes refuses the settings of an affinity without the affinity.
+      const affinity = spec?.sessionAffinity === 'None' ? { sessionAffinityConfig: null } : {};
+      const parts = { metadata, spec: { ...spec, ...affinity, selector } };
+      return kube.patch(services, at(o, metadata?.name ?? ''), patchOf(parts, without));
+    },
+    words: ({ service, uid, without }) =>
+      `${uid === undefined ? 'creates' : 'updates'} the Service ${service.metadata?.name ?? ''}${removedInWords(without)}`,
+    target: ({ service }) => service.metadata?.name ?? '',
+  },
+  DeleteService: {
+    execute: ({ kube }, o, { member, uid }) => kube.delete(services, at(o, member), uid),
+    words: ({ member, uid }) => `deletes the Service ${member} with UID ${uid}`,
+  },
+};
+
+/** No step if the Service is as desired. A deleted Service gets its old address back, because DNS can still return that address. */
+export function applyMemberService(o: Observed, m: MemberService): ServiceStep[] {
+  const { service: live, formerClusterIP } = m;
+  if (live !== undefined && live.changed === undefined) return [];
+  const service = desiredMemberService(clusterName(o), m.name);
+  if (live !== undefined) return [{ kind: 'ApplyService', service, uid: live.uid, ...live.changed }];
+  // Kubernetes refuses an address that is in use. Then the Service gets a new one.
+  if (formerClusterIP === undefined || o.refused !== undefined) return [{ kind: 'ApplyService', service }];
+  return [{ kind: 'ApplyService', service: { ...service, spec: { ...service.spec, clusterIP: formerClusterIP } } }];
+}
+
+type MemberService = Pick<Member, 'name' | 'service' | 'formerClusterIP'>;
+
+export const deleteService = ({ name, service }: Member): ServiceStep[] =>
+  service === undefined ? [] : [{ kind: 'DeleteService', member: name, uid: service.uid }];
+
+/** Before the operator deletes a Pod that works: from then on, the budget allows no eviction of another Pod. */
+interface CountDisruption {
+  readonly kind: 'CountDisruption';
+  readonly member: string;
+  /** If the budget has changed since, another Pod is possibly being evicted. */
+  readonly resourceVersion: string;
+  readonly healthy: number;
+  readonly at: string;
+}
+
+export type BudgetStep =
+  | { readonly kind: 'ApplyBudget'; readonly budget: Budget; readonly uid?: string }
+  | { readonly kind: 'DeleteBudget'; readonly uid: string }
+  | CountDisruption;
+
+export const budgetSteps: Definitions<BudgetStep> = {
+  ApplyBudget: {
+    execute: ({ kube }, _, { budget, uid }) =>
+      uid === undefined ? kube.create(budgets, budget) : kube.apply(budgets, withUID(budget, uid)),
+    words: ({ budget, uid }) =>
+      `${uid === undefined ? 'creates' : 'updates'} the PodDisruptionBudget: minAvailable ${String(budget.spec?.minAvailable)}`,
+    target: () => 'budget',
+  },
+  DeleteBudget: {
+    execute: ({ kube }, o, { uid }) => kube.delete(budgets, at(o, clusterName(o).name), uid),
+    words: ({ uid }) => `deletes the PodDisruptionBudget with UID ${uid}`,
+    target: () => 'budget',
+  },
+  CountDisruption: {
+    execute: ({ kube }, o, step) => kube.apply(budgets, withDisruption(o, step), 'status'),
+    words: () => 'notes in the PodDisruptionBudget that the Pod is about to end, as an eviction does',
+  },
+};
+
+/** The same fields as the API server writes for an eviction. Kubernetes forgets the Pod when it is deleted, or after two minutes. */
+const withDisruption = (o: Observed, { member, resourceVersion, healthy, at: time }: CountDisruption) => ({
+  apiVersion: budgets.apiVersion,
+  kind: budgets.kind,
+  metadata: { ...at(o, clusterName(o).name), resourceVersion },
+  status: { disruptedPods: { [member]: time }, disruptionsAllowed: 0, currentHealthy: healthy },
+});
+
+// The step that sets the labels and annotations of the spec on an object that exists.
+
+export interface MetadataStep {
+  readonly kind: 'ApplyMetadata';
+  readonly on: keyof typeof nameOf;
+  /** The name of the object. */
+  readonly name: string;
+  readonly uid: string;
+  readonly metadata: ObjectMeta;
+  readonly without: RemovedFields;
+}
+
+export const nameOf = { Claim: 'PVC', Pod: 'Pod', Ticket: 'ConfigMap', Budget: 'PodDisruptionBudget' } as const;
+export const kindOf: Readonly<Record<keyof typeof nameOf, Kind<KubeObject>>> = {
+  Claim: claims,
+  Pod: pods,
+  Ticket: configMaps,
+  Budget: budgets,
+};
+
+export const metadataSteps: Definitions<MetadataStep> = {
+  ApplyMetadata: {
+    // A patch: an apply would drop the notes that an earlier apply wrote, and keep what the object was created with.
+    execute: ({ kube }, o, { on, name, uid, metadata, without }) =>
+      kube.patch(kindOf[on], at(o, name), patchOf({ metadata: { ...metadata, uid } }, without)),
+    words: ({ on, uid, metadata, without }) =>
+      `sets on the ${nameOf[on]} with UID ${uid}${metadataInWords(metadata)}${removedInWords(without)}`,
+    target: ({ name }) => name,
+  },
+};
+
+/** Labels, annotations and the owner. */
+export const metadataInWords = ({ labels, annotations, ownerReferences = [] }: ObjectMeta): string =>
+  pairs({
+    ...labels,
+    ...annotations,
+    ...Object.fromEntries(ownerReferences.map(({ kind, name }) => ['owner', `${kind}/${name}`])),
+  });
+
+/** What the spec no longer sets. */
+function removedInWords({ labels, annotations, fields }: RemovedFields = nothing): string {
+  const names = [...labels, ...annotations, ...fields];
+  return names.length === 0 ? '' : `; removes what the spec no longer sets: ${names.join(' ')}`;
+}
+
+const nothing: RemovedFields = { labels: [], annotations: [], fields: [] };

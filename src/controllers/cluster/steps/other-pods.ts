@@ -1,0 +1,58 @@
+// Steps on Pods that are no members.
+import { isRefusal } from '../../../errors.ts';
+import type { Kube } from '../../../kube/kube.ts';
+import { pods, type Pod } from '../../../kube/objects.ts';
+import { listed } from '../../../values/sentence.ts';
+import { containersOf } from '../desired/container.ts';
+import { withoutRequests } from '../desired/image-pod.ts';
+import { imagePodName, restorePodName } from '../desired/names.ts';
+import type { Member } from '../observed/member.ts';
+import { at, type Definitions } from './definition.ts';
+
+// Steps on image Pods: they try an image on the node of a member, before the member restarts with that image.
+
+export type ImagePodStep =
+  | { readonly kind: 'CreateImagePod'; readonly member: string; readonly pod: Pod }
+  | { readonly kind: 'DeleteImagePod'; readonly member: string; readonly uid: string };
+
+export const imagePodSteps: Definitions<ImagePodStep> = {
+  CreateImagePod: {
+    execute: ({ kube }, _, { pod }) => create(kube, pod),
+    words: ({ pod }) =>
+      `creates the Pod ${pod.metadata?.name ?? ''}, which runs once on the member's node: ${listed(containersOf(pod).map(({ image }) => image ?? ''))}`,
+  },
+  DeleteImagePod: {
+    execute: ({ kube }, o, { member, uid }) => kube.delete(pods, at(o, imagePodName(member)), uid),
+    words: ({ uid }) => `deletes the image Pod with UID ${uid}`,
+  },
+};
+
+/** Some policies refuse a Pod that requests nothing, such as a LimitRange with a minimum. They accept what members request. */
+const create = (kube: Kube, pod: Pod): Promise<Pod> =>
+  kube.create(pods, withoutRequests(pod)).catch((error: unknown) => {
+    if (isRefusal(error)) return kube.create(pods, pod);
+    throw error;
+  });
+
+// Steps on the Pod that restores a snapshot to the volume of the first member.
+
+export type RestorePodStep =
+  | { readonly kind: 'CreateRestorePod'; readonly member: string; readonly pod: Pod }
+  | { readonly kind: 'DeleteRestorePod'; readonly member: string; readonly uid: string };
+
+export const restorePodSteps: Definitions<RestorePodStep> = {
+  CreateRestorePod: {
+    execute: ({ kube }, _, { pod }) => kube.create(pods, pod),
+    words: ({ pod }) => `creates the Pod ${pod.metadata?.name ?? ''}, which restores the snapshot to the PVC`,
+  },
+  DeleteRestorePod: {
+    execute: ({ kube }, o, { member, uid }) => kube.delete(pods, at(o, restorePodName(member)), uid),
+    words: ({ member, uid }) => `deletes the Pod ${restorePodName(member)} with UID ${uid}`,
+  },
+};
+
+/** No step where there is no such Pod, or where it is being deleted already. */
+export const deleteRestorePod = ({ name, restorePod }: Member): RestorePodStep[] =>
+  restorePod === undefined || restorePod.deleting
+    ? []
+    : [{ kind: 'DeleteRestorePod', member: name, uid: restorePod.uid }];
