@@ -2,7 +2,7 @@
 // every point where the operator may be killed between two steps of one plan, or forgets what it has seen.
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Plan } from '../../src/controllers/cluster/plan.ts';
-import { orderedDowngrade } from '../../src/controllers/cluster/rules/change/downgrade.ts';
+import { orderedDowngrade } from '../../src/controllers/cluster/rules/members/downgrade.ts';
 import { snapshotsSeen } from '../../src/controllers/cluster/assess/upgrade-path.ts';
 import { targetOf, type Step } from '../../src/controllers/cluster/steps/step.ts';
 import { nextTrial } from '../../src/controllers/cluster/assess/trial.ts';

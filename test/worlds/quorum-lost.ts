@@ -1,6 +1,6 @@
 // A cluster that has lost its quorum for good, and who decides that it continues with the data that is left. Judged by what is truly left.
 import { readingStep } from '../../src/controllers/cluster/desired/restore-pod.ts';
-import { readingPod } from '../../src/controllers/cluster/rules/change/restore-in-place.ts';
+import { readingPod } from '../../src/controllers/cluster/rules/objects/restore-in-place.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import type { Task } from '../../src/controllers/cluster/observed/operation.ts';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';

@@ -1,8 +1,8 @@
 // The operator notes a removal before it removes a voter. If the cluster is deleted in between, the new cluster does not take over that PVC.
 // The voter can still be needed for quorum: the plan says how to take the PVC over.
 import { expect, test } from '@jest/globals';
-import { quorum } from '../../../src/controllers/cluster/rules/safety/quorum.ts';
-import { retained } from '../../../src/controllers/cluster/rules/lifecycle/retained.ts';
+import { quorum } from '../../../src/controllers/cluster/rules/quorum/quorum.ts';
+import { retained } from '../../../src/controllers/cluster/rules/objects/retained.ts';
 import { member, members, observed, running, voter, withoutQuorum, withSpec } from '../../support/observed.ts';
 import { leaves, left, ran, says } from '../../support/retained.ts';
 import { said } from '../../support/rule-table.ts';

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { presumedVoters } from '../../../src/controllers/cluster/assess/members.ts';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
-import { hibernate } from '../../../src/controllers/cluster/rules/lifecycle/hibernate.ts';
+import { hibernate } from '../../../src/controllers/cluster/rules/birth/hibernate.ts';
 import { half } from '../../support/kube-half.ts';
 import {
   latched,

@@ -1,5 +1,5 @@
 // New members and learners that can never start are deleted, so that others can take their place.
-import { unstartedLearner } from '../../../src/controllers/cluster/rules/birth/unstarted-learner.ts';
+import { unstartedLearner } from '../../../src/controllers/cluster/rules/members/unstarted-learner.ts';
 import { scale } from '../../../src/controllers/cluster/rules/members/scale.ts';
 import { added, claim, latch, member, members, noPod, observed, voter, withSpec } from '../../support/observed.ts';
 import { table } from '../../support/rule-table.ts';

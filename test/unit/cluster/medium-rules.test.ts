@@ -3,11 +3,11 @@ import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
 import { bootstrap } from '../../../src/controllers/cluster/rules/birth/bootstrap.ts';
-import { finalizer } from '../../../src/controllers/cluster/rules/lifecycle/finalizer.ts';
-import { unstartedLearner } from '../../../src/controllers/cluster/rules/birth/unstarted-learner.ts';
+import { finalizer } from '../../../src/controllers/cluster/rules/objects/finalizer.ts';
+import { unstartedLearner } from '../../../src/controllers/cluster/rules/members/unstarted-learner.ts';
 import { leadership } from '../../../src/controllers/cluster/rules/members/leadership.ts';
 import { leftovers } from '../../../src/controllers/cluster/rules/members/leftovers.ts';
-import { quorum } from '../../../src/controllers/cluster/rules/safety/quorum.ts';
+import { quorum } from '../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import { scale } from '../../../src/controllers/cluster/rules/members/scale.ts';
 import { connectedTo, since } from '../../support/fates.ts';
 import {

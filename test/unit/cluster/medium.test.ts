@@ -8,7 +8,7 @@ import type { Member } from '../../../src/controllers/cluster/observed/member.ts
 import { isOutdated } from '../../../src/controllers/cluster/assess/outdated.ts';
 import { plan } from '../../../src/controllers/cluster/plan.ts';
 import { conditions } from '../../../src/controllers/cluster/report/conditions.ts';
-import { hibernate } from '../../../src/controllers/cluster/rules/lifecycle/hibernate.ts';
+import { hibernate } from '../../../src/controllers/cluster/rules/birth/hibernate.ts';
 import { scale } from '../../../src/controllers/cluster/rules/members/scale.ts';
 import { pods } from '../../../src/controllers/cluster/rules/birth/pods.ts';
 import { storage } from '../../../src/controllers/cluster/rules/change/storage.ts';

@@ -7,7 +7,7 @@ import type { Observed } from '../../../src/controllers/cluster/observed/observe
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
 import { plan } from '../../../src/controllers/cluster/plan.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
-import { downgrade } from '../../../src/controllers/cluster/rules/change/downgrade.ts';
+import { downgrade } from '../../../src/controllers/cluster/rules/members/downgrade.ts';
 import { rollout } from '../../../src/controllers/cluster/rules/change/rollout.ts';
 import { pods } from '../../../src/kube/objects.ts';
 import { since } from '../../support/fates.ts';

@@ -1,6 +1,6 @@
 // A user removed the owner of a Pod. The Pod would outlive the cluster, and the PVCs would stay, whatever the spec says.
 import { expect, test } from '@jest/globals';
-import { retained } from '../../../src/controllers/cluster/rules/lifecycle/retained.ts';
+import { retained } from '../../../src/controllers/cluster/rules/objects/retained.ts';
 import { pods } from '../../../src/kube/objects.ts';
 import { untilSettled } from '../../support/loop-end.ts';
 import { at, Ground, Operator } from '../../support/loop.ts';

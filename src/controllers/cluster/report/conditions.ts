@@ -19,7 +19,7 @@ import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { ScheduleFacts } from '../observed/snapshots.ts';
 import type { Plan } from '../plan.ts';
-import { isOutOfReach, quorum } from '../rules/safety/quorum.ts';
+import { isOutOfReach, quorum } from '../rules/quorum/quorum.ts';
 import { isRefusedForLong, type Failure } from './plan.ts';
 
 export function conditions(o: Observed, plan: Plan, failure?: Failure): Condition[] {

@@ -9,7 +9,7 @@ import { answerOf, presumedVoters } from '../assess/members.ts';
 import { dataLeft, survivorOf } from '../assess/survivor.ts';
 import { isHibernated } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
-import { quorum } from '../rules/safety/quorum.ts';
+import { quorum } from '../rules/quorum/quorum.ts';
 
 /** Undefined while the cluster has a quorum, or can get it back without a person. No Pod can copy data from memory. */
 export function quorumLoss(o: Observed): QuorumLossStatus | undefined {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { isOutdated } from '../../../../src/controllers/cluster/assess/outdated.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
-import { defragmentation } from '../../../../src/controllers/cluster/rules/change/defragmentation.ts';
+import { defragmentation } from '../../../../src/controllers/cluster/rules/upkeep/defragmentation.ts';
 import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { conditions } from '../../../../src/controllers/cluster/report/conditions.ts';
 import { plan } from '../../../../src/controllers/cluster/plan.ts';

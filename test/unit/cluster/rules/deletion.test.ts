@@ -1,7 +1,7 @@
 // The deletion of a cluster: which PVCs are deleted or stay, and when the operator removes its finalizer.
 import { describe, expect, test } from '@jest/globals';
 import { plan, rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
-import { deletion } from '../../../../src/controllers/cluster/rules/lifecycle/deletion.ts';
+import { deletion } from '../../../../src/controllers/cluster/rules/objects/deletion.ts';
 import { deleting, ourFinalizer as ours, whenDeleted, withFinalizers } from '../../../support/deletion.ts';
 import { nodeIs } from '../../../support/fates.ts';
 import {

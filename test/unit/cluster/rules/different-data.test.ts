@@ -1,6 +1,6 @@
 // The data of members differs: what the status says, which rules wait, and who decides.
 import { rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
-import { integrity } from '../../../../src/controllers/cluster/rules/safety/integrity.ts';
+import { integrity } from '../../../../src/controllers/cluster/rules/birth/integrity.ts';
 import { asking, differing, replacing } from '../../../support/different-data.ts';
 import {
   compared,

@@ -1,6 +1,6 @@
 // A downgrade that is enabled in etcd: when the operator cancels it. No member can join during a downgrade.
 import { expect, test } from '@jest/globals';
-import { downgrade } from '../../../../src/controllers/cluster/rules/change/downgrade.ts';
+import { downgrade } from '../../../../src/controllers/cluster/rules/members/downgrade.ts';
 import { scale } from '../../../../src/controllers/cluster/rules/members/scale.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import type { Member } from '../../../../src/controllers/cluster/observed/member.ts';

@@ -1,7 +1,7 @@
 // The finalizer is on the cluster exactly while PVCs are to be deleted with it.
 import { expect, test } from '@jest/globals';
 import { plan } from '../../../../src/controllers/cluster/plan.ts';
-import { finalizer } from '../../../../src/controllers/cluster/rules/lifecycle/finalizer.ts';
+import { finalizer } from '../../../../src/controllers/cluster/rules/objects/finalizer.ts';
 import { deleting, ourFinalizer as ours, whenDeleted, withFinalizers } from '../../../support/deletion.ts';
 import { member, members, noClaim, observed, unborn, voter, withSpec } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';

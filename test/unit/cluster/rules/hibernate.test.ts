@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { plan } from '../../../../src/controllers/cluster/plan.ts';
 import { bootstrap } from '../../../../src/controllers/cluster/rules/birth/bootstrap.ts';
-import { hibernate } from '../../../../src/controllers/cluster/rules/lifecycle/hibernate.ts';
+import { hibernate } from '../../../../src/controllers/cluster/rules/birth/hibernate.ts';
 import { pods } from '../../../../src/controllers/cluster/rules/birth/pods.ts';
 import {
   beingBorn,

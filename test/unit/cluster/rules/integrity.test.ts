@@ -1,7 +1,7 @@
 // Members that started without etcd's check at boot are compared before clients use them.
 import { expect, test } from '@jest/globals';
 import { rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
-import { integrity } from '../../../../src/controllers/cluster/rules/safety/integrity.ts';
+import { integrity } from '../../../../src/controllers/cluster/rules/birth/integrity.ts';
 import {
   compared,
   down,

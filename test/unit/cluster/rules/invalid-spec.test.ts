@@ -1,5 +1,5 @@
 // An invalid spec that admission did not refuse.
-import { invalidSpec } from '../../../../src/controllers/cluster/rules/lifecycle/invalid-spec.ts';
+import { invalidSpec } from '../../../../src/controllers/cluster/rules/objects/invalid-spec.ts';
 import { observed, unborn, withSpec } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
 

@@ -1,5 +1,5 @@
 // Names that this cluster needs, and that other objects have.
-import { nameConflict } from '../../../../src/controllers/cluster/rules/lifecycle/name-conflict.ts';
+import { nameConflict } from '../../../../src/controllers/cluster/rules/objects/name-conflict.ts';
 import { observed, type Modifier } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
 

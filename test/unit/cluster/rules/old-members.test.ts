@@ -1,7 +1,7 @@
 // After a loss of quorum, the old members end before the new etcd cluster starts. A Pod on a node that does not answer never ends: the operator
 // waits for it, unless a person gave its member up.
 import { expect, test } from '@jest/globals';
-import { restoreInPlace } from '../../../../src/controllers/cluster/rules/change/restore-in-place.ts';
+import { restoreInPlace } from '../../../../src/controllers/cluster/rules/objects/restore-in-place.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { nodeIs } from '../../../support/fates.ts';

@@ -1,6 +1,6 @@
 // A cluster was deleted with cascade=orphan and created again: the operator takes over the members, which still run.
 import { describe, expect, test } from '@jest/globals';
-import { retained } from '../../../../src/controllers/cluster/rules/lifecycle/retained.ts';
+import { retained } from '../../../../src/controllers/cluster/rules/objects/retained.ts';
 import { rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
 import { latch, member, members, nameOf, noPod, observed, unborn, withSpec } from '../../../support/observed.ts';
 import { claims, leaves, left, pods, ran, says } from '../../../support/retained.ts';

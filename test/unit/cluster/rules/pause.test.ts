@@ -1,7 +1,7 @@
 // A paused cluster: the operator changes nothing, and says how the user continues.
 import type { ObjectMeta } from '../../../../src/kube/objects.ts';
 import { rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
-import { pause } from '../../../../src/controllers/cluster/rules/lifecycle/pause.ts';
+import { pause } from '../../../../src/controllers/cluster/rules/objects/pause.ts';
 import { observed, withoutQuorum, withSpec, type Modifier } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
 

@@ -1,6 +1,6 @@
 // Deletion protection that nothing enforces is reported. It holds back no other rule.
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
-import { protection } from '../../../../src/controllers/cluster/rules/lifecycle/protection.ts';
+import { protection } from '../../../../src/controllers/cluster/rules/change/protection.ts';
 import { observed, withSpec, type Modifier } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
 

@@ -1,5 +1,5 @@
 // Without quorum: what a person can do at once.
-import { quorum } from '../../../../src/controllers/cluster/rules/safety/quorum.ts';
+import { quorum } from '../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import {
   member,
   members,

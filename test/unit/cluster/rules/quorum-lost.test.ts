@@ -1,5 +1,5 @@
 // What the user reads when the data of too many members is lost.
-import { quorum } from '../../../../src/controllers/cluster/rules/safety/quorum.ts';
+import { quorum } from '../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import type { Restore } from '../../../../src/crd/restore.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
 import { lostVoter } from '../../../support/fates.ts';

@@ -1,5 +1,5 @@
 // Why the operator cannot read the membership list.
-import { quorum } from '../../../../src/controllers/cluster/rules/safety/quorum.ts';
+import { quorum } from '../../../../src/controllers/cluster/rules/quorum/quorum.ts';
 import {
   beingBorn,
   claim,

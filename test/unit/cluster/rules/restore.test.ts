@@ -11,7 +11,7 @@ import type { Member } from '../../../../src/controllers/cluster/observed/member
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
 import { restore as rule } from '../../../../src/controllers/cluster/rules/birth/restore.ts';
-import { retained } from '../../../../src/controllers/cluster/rules/lifecycle/retained.ts';
+import { retained } from '../../../../src/controllers/cluster/rules/objects/retained.ts';
 import { annotations } from '../../../../src/crd/labels.ts';
 import { tlsSpec } from '../../../support/certificates.ts';
 import { found, fromSnapshot } from '../../../support/from-snapshot.ts';

@@ -1,6 +1,6 @@
 // PVCs and Pods that an old cluster with the same name left: taken over, ignored, or reported to the user.
 import { describe, expect, test } from '@jest/globals';
-import { retained } from '../../../../src/controllers/cluster/rules/lifecycle/retained.ts';
+import { retained } from '../../../../src/controllers/cluster/rules/objects/retained.ts';
 import { rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
 import {
   firstMembers,

@@ -1,5 +1,5 @@
 // Secrets for TLS that are wrong while the members still have good certificates.
-import { secrets } from '../../../../src/controllers/cluster/rules/objects/secrets.ts';
+import { secrets } from '../../../../src/controllers/cluster/rules/upkeep/secrets.ts';
 import { tlsSpec } from '../../../support/certificates.ts';
 import { observed, withSpec, type Modifier } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';

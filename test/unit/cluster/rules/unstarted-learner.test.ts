@@ -1,6 +1,6 @@
 // A learner that never joined: the operator starts it or removes it.
 import { expect, test } from '@jest/globals';
-import { unstartedLearner } from '../../../../src/controllers/cluster/rules/birth/unstarted-learner.ts';
+import { unstartedLearner } from '../../../../src/controllers/cluster/rules/members/unstarted-learner.ts';
 import {
   added,
   claim,

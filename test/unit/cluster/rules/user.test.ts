@@ -1,5 +1,5 @@
 // Somebody has turned authentication on, and the operator has no user.
-import { user } from '../../../../src/controllers/cluster/rules/safety/user.ts';
+import { user } from '../../../../src/controllers/cluster/rules/quorum/user.ts';
 import { tlsSpec } from '../../../support/certificates.ts';
 import { member, members, observed, running, voter, withSpec } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
