@@ -1,6 +1,7 @@
 // The newest resourceVersion that this process knows of each kind. With it, the API server answers a list from its cache, in milliseconds.
 // Otherwise the API server first asks etcd whether its cache is complete, and only ten times a second. So after any write in the Kubernetes
 // cluster, a list takes up to 100 ms.
+// Which lists are still consistent: docs/decisions/0022-lists-from-the-cache-of-the-api-server.md
 import { monotonicClock, type Clock } from './clock.ts';
 import type { Resource } from './paths.ts';
 

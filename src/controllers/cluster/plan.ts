@@ -1,5 +1,6 @@
 // Who goes first. The stages have all rules in their order, with what each one needs, and the first rule that acts decides.
 // A rule that waits says what is missing meanwhile (`lacks`), and the later rules that need it are not asked.
+// A wait names needs and no rules, so a new rule is not forgotten in the waits of others.
 import type { Reason } from '../../crd/reasons.ts';
 import { retrying } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';

@@ -1,4 +1,5 @@
 // Which members have the same data, and which ones have to be compared before clients use them. Pure.
+// Why an alarm is no proof: docs/decisions/0018-members-with-wrong-data.md
 import { hasBootCheck } from '../../../etcd/arguments.ts';
 import { quorum } from '../../../etcd/quorum.ts';
 import { oncePerObject } from '../../../values/memo.ts';

@@ -8,6 +8,7 @@
 // So the probes of etcd decide: each opens a new connection. etcd reads their results every 30 s, and every 5 s after a
 // failure. If the number of results stands still for a while, the last probe succeeded. If the number never stands
 // still, the probes fail.
+// Whose report counts, and why: docs/decisions/0006-when-a-member-is-connected.md
 import { quorum } from '../../../etcd/quorum.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed, Streak } from '../observed/observed.ts';

@@ -1,6 +1,7 @@
 // A restart without a change of the spec: each Pod that is older than the request is replaced. EtcdOperations ask for it,
 // and the switch to authentication. So the creation time of a Pod is all that the operator has to remember.
 // Or a member gives space back to its disk. Pure.
+// Why nothing else is remembered: docs/decisions/0010-operations-and-windows.md
 import { defragmentsAtStart } from '../../../etcd/arguments.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
 import { listed } from '../../../values/sentence.ts';

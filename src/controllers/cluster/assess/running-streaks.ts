@@ -41,6 +41,7 @@ export function runningStreaks(o: Observed): readonly Streak[] {
 
 // What a new operator process continues: the streaks of clusters with a member that is down or stuck. Otherwise `recovery.replaceAfter` would
 // begin again at each upgrade of the operator. The text has durations, because two processes have two clocks.
+// A time in the status would not do: it stays while no operator sees the member. After a crash there is no note, and the time begins again.
 
 /** By cluster (`namespace/name`): for how many seconds each streak has lasted. */
 type Lasting = Readonly<Record<string, Readonly<Record<string, number>>>>;

@@ -1,6 +1,7 @@
 // Which step of TLS a member takes next. Members go from http to https, and back, in two rolling restarts. Pure.
 // Danger avoided: members that cannot talk to each other. A member with https accepts only members with certificates. So a member takes a step
 // only when all others are at most one step behind.
+// Why one step at a time: docs/decisions/0015-certificates.md
 import { clientModes, peerModes, peerScheme, type MemberTLS } from '../../../etcd/tls-arguments.ts';
 import { isAuthOn } from './auth.ts';
 import { notedTLS, noTLS, trustHash, usesTLS, wantedTLS, type Authorities, type PodTLS } from '../desired/tls.ts';

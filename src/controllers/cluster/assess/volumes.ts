@@ -1,6 +1,7 @@
 // The volume that each member has, compared with the volume that the spec asks for. Pure.
 // Danger avoided: a quota that the volume cannot hold. So the Pod of a member always fits the volume that the member
 // has.
+// Why the quota does not follow the spec: docs/decisions/0009-volumes.md
 import type { V1NodeSelectorRequirement, V1NodeSelectorTerm } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { mostQuota } from '../../../etcd/arguments.ts';

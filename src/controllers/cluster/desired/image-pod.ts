@@ -2,6 +2,7 @@
 // that the node cannot pull, or that have another version than their tag, while the member still runs.
 //
 // Policies that accept the Pod of a member must accept the image Pod too. So both have the same labels, container name, probes and security.
+// Why a Pod of its own: docs/decisions/0008-changes-of-version.md
 import type { V1Container } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';

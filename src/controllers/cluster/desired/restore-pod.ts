@@ -1,5 +1,6 @@
 // The Pod that gives the first member its data. Its containers run one after another: agents get a snapshot, from a store or from an old member.
 // Etcd's own tool makes the data directory, and an agent puts the directory in its place. Pure.
+// Why a Pod of its own: docs/decisions/0023-restores.md
 import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import { identitiesFolder, survivorFolder, type FetchTask, type Task } from '../../../agent/task.ts';
 import type { Destination } from '../../../crd/destination.ts';

@@ -1,4 +1,5 @@
 // The ticket of a member: a ConfigMap with the first settings of etcd. The kubelet starts the container only when the ticket exists.
+// Why some flags are variables of the ticket: docs/decisions/0008-changes-of-version.md
 import { ticketKeys, ticketVariables, voidedTicket as voided, type Ticket } from '../../../etcd/ticket.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
 import { memberLabels, memberOfPeerURL, peerURL, ticketName, type ClusterName } from './names.ts';

@@ -1,5 +1,6 @@
 // How the Pod of a member gets its certificates. Certificates are in Secrets, which the kubelet renews while the Pod runs. The CAs that the
 // member trusts are in the Pod itself: etcd reads them only when it starts, so the Pod shows what its etcd trusts.
+// Why the CAs are in the Pod: docs/decisions/0015-certificates.md
 import type { V1EnvVar, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { annotations } from '../../../crd/labels.ts';

@@ -9,6 +9,7 @@ import type { ClusterName } from './names.ts';
 
 // Labels, annotations and fields that the spec sets on an object. An annotation of the object has their names: so the operator can remove
 // what the spec no longer sets. Server-side apply does not do that for fields of the first POST.
+// Objects are created by POST, so that one of others is never taken over. Whatever provisioners and load balancers add must stay.
 
 type Names = Readonly<Record<string, string>>;
 

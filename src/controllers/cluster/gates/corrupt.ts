@@ -1,4 +1,5 @@
 // Voters that leave because of their data, and who joins meanwhile. The rules for members share these conditions. Pure.
+// Why the order depends on the size of the data: docs/decisions/0018-members-with-wrong-data.md
 import { oncePerObject } from '../../../values/memo.ts';
 import { isDatabaseSmall, isLedWrongly, isUndecided, outvoted, unwellBeside } from '../assess/comparison.ts';
 import { canHandOver, isHealthy, isVoter, leaderOf } from '../assess/members.ts';

@@ -6,6 +6,7 @@
 //   3.6.
 // - A member with a version below the cluster version ends with a panic.
 // - No empty member can join while a downgrade is enabled.
+// Why the operator writes entries that delete nothing: docs/decisions/0008-changes-of-version.md
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
 import { isMinorAbove, olderFirst } from '../../../etcd/upgrade-path.ts';

@@ -1,4 +1,5 @@
 // Finds members whose data differs, and keeps clients away from them. The rule `departures` replaces a member with other data than most voters.
+// Why members can start without their check at boot: docs/decisions/0013-the-check-at-boot-in-a-cold-start.md
 import { isRaised } from '../../assess/alarms.ts';
 import {
   areAllEqual,

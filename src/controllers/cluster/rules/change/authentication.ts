@@ -1,5 +1,6 @@
 // Users, roles and passwords in etcd follow the spec. Authentication is turned on last, so no application loses its access.
 // Danger avoided: an operator that etcd refuses. So authentication is on only while every member knows the operator by its certificate.
+// Why this is a rule, with notes in a ConfigMap: docs/decisions/0017-users.md
 import { same } from '../../../../values/same.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
 import {

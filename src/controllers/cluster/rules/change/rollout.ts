@@ -2,6 +2,7 @@
 // Pod, or a new Pod.
 // Danger avoided: a wrong change, or one restart too many, costs quorum. So each restart needs all other voters healthy
 // and connected.
+// Why it evicts, and does not wait for Ready: docs/decisions/0007-how-a-change-reaches-the-members.md
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';

@@ -1,4 +1,5 @@
 // A transfer of leadership takes milliseconds. An election stops writes for about a second.
+// Why a leader that is mistaken about a voter hands over: docs/decisions/0006-when-a-member-is-connected.md
 import { votersWithRightData } from '../../assess/comparison.ts';
 import { leaderMisjudges, reportsConnection } from '../../assess/connections.ts';
 import { isInMemory } from '../../assess/medium.ts';

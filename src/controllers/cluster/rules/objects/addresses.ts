@@ -1,4 +1,7 @@
 // The Service of each member. Its address stays when the member gets a new Pod, so other members reach the new Pod at once.
+// With the name of the Pod as peer URL, DNS would return the old address for up to 30 s, and a second new Pod in that time would cost quorum.
+// The peer URL is the name of the Service and not its address, so that a member can get another one. Clients use the names of the Pods: some
+// networks do not let a member call itself through its Service.
 import { listedShortly } from '../../../../values/sentence.ts';
 import { mayHavePod } from '../../assess/data.ts';
 import { isFormer } from '../../assess/identity.ts';

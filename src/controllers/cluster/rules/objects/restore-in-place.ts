@@ -1,5 +1,6 @@
 // An EtcdOperation of type Restore: the data of a snapshot replaces that of the cluster. The old members serve until the new data is complete.
 // Then they end, and only then the restored member starts. Their PVCs stay, and only a person deletes them.
+// Why in this order: docs/decisions/0023-restores.md
 import type { RestoreStatus } from '../../../../crd/etcdcluster.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
 import type { Restore } from '../../../../crd/restore.ts';

@@ -1,5 +1,6 @@
 // So many members have lost their data that the others are no quorum. The cluster continues with what is left, as a new etcd cluster. The rule
 // `restore-in-place` then ends the old members, and the rule `restore` starts the first new one.
+// Why etcd starts on a copy: docs/decisions/0020-lost-quorum.md
 import { candidates, whyNotRecovered } from '../../../../crd/recovery.ts';
 import { mostQuota, roundedUp } from '../../../../etcd/arguments.ts';
 import { quorum } from '../../../../etcd/quorum.ts';

@@ -1,6 +1,7 @@
 // Brings back writes after a database has reached its quota. etcd counts the file, so each file must shrink: first etcd
 // deletes old values, then each member defragments its database. The alarm ends last, or the next write would raise it again.
 // This is a repair, so it waits for no maintenance window.
+// The operator never raises the quota by itself: the volume must hold two copies of the database.
 import { bytes } from '../../../../values/quantity.ts';
 import { milliseconds } from '../../../../values/time.ts';
 import { isRaised, raised } from '../../assess/alarms.ts';
