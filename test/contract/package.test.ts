@@ -83,9 +83,9 @@ test('a missing kubeconfig ends the operator with one line', async () => {
 test('the operator says what a new Kubernetes lacks, then works there, and the plugin shows it', async () => {
   await using operator = startOperator();
   await operator.says(`kubectl apply --server-side -k ${installed}/manifests/crd`);
-  await operator.says('create the namespace etcd-operator-system');
   for (const part of found('manifests/*')) await run('kubectl', 'apply', '--server-side', '-k', join(installed, part));
   await run('kubectl', 'wait', 'crd', '--all', '--for=condition=Established');
+  await operator.says('create the namespace etcd-operator-system');
   await run('kubectl', 'create', 'namespace', 'etcd-operator-system');
   await run('kubectl', 'apply', '-f', join(checkout, 'manifests/samples/cluster.yaml'));
   await operator.says('CreatePod');

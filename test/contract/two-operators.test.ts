@@ -1,5 +1,6 @@
 /**
- * Two installations for all namespaces, as processes on a real kube-apiserver: the second changes nothing, and its /readyz names the first.
+ * Two installations for all namespaces, as processes on a real kube-apiserver. The first begins when its CRDs are there. The second
+ * changes nothing, and its /readyz names the first.
  *
  * @level core
  * @builds kubernetes, etcd-3.6
@@ -9,7 +10,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { etcdClusterCrd, etcdOperationCrd } from '../../tools/generate/crds.ts';
+import {
+  etcdClusterCrd,
+  etcdOperationCrd,
+  etcdSnapshotCrd,
+  etcdSnapshotScheduleCrd,
+} from '../../tools/generate/crds.ts';
 import { startApiserver, type Apiserver } from '../support/apiserver.ts';
 import { clusters, definitions, eventually } from '../support/crd-ground.ts';
 import { freePorts } from '../support/local-etcd.ts';
@@ -70,8 +76,11 @@ async function startOperator(namespace: string): Promise<Operator> {
   };
 }
 
-test('the second operator changes nothing, and names the first', async () => {
+test('the first operator takes no Lease until its CRDs fit. The second changes nothing, and names the first', async () => {
   const first = await startOperator('one');
+  await first.says('does no work until you apply the CRDs');
+  expect((await api.get('/apis/coordination.k8s.io/v1/namespaces/one/leases/etcd-operator')).status).toBe(404);
+  for (const crd of [etcdSnapshotCrd(), etcdSnapshotScheduleCrd()]) await api.create(definitions, crd);
   await first.says('"msg":"leading"');
   await eventually(
     () => api.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev'),
