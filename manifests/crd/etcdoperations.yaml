@@ -101,10 +101,10 @@ spec:
                     - Restart
                     - Restore
                     - RotateCertificates
-                  description: "CheckIntegrity: the operator compares the data of all members now. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs one rolling restart, in maintenance windows."
+                  description: "CheckIntegrity: the operator compares the data of all members now. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows."
                 ignoreWindow:
                   type: boolean
-                  description: "Start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. Default: false."
+                  description: "For Restart and Defragment: start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. Default: false."
                   default: false
                 member:
                   type: string

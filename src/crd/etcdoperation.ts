@@ -64,11 +64,11 @@ const spec = object(
       rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.operationCluster }],
     }),
     type: choice(
-      'CheckIntegrity: the operator compares the data of all members now. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs one rolling restart, in maintenance windows.',
+      'CheckIntegrity: the operator compares the data of all members now. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows.',
       types,
     ),
     ignoreWindow: flag(
-      'Start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. Default: false.',
+      'For Restart and Defragment: start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. Default: false.',
       { default: false },
     ),
     member: Type.Optional(
