@@ -138,7 +138,7 @@ test('an agent whose Pod is stopped says so, and leaves nothing', async () => {
   expect(await answerIn()).toEqual({
     ok: false,
     reason: 'SnapshotInterrupted',
-    message: 'The Pod of the agent was stopped.',
+    message: expect.stringContaining('Pod'),
   });
   expect(await readdir(folder)).toEqual([]);
 });

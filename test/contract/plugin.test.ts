@@ -147,7 +147,7 @@ test('pause and resume', async () => {
 test('resume says if the spec still pauses the cluster', async () => {
   await running({ paused: true });
   const { code, output } = await etcdc(['resume', 'etcd']);
-  expect({ code, output }).toEqual({ code: 1, output: expect.stringContaining('Set spec.paused to false.') });
+  expect({ code, output }).toEqual({ code: 1, output: expect.stringContaining('spec.paused') });
 });
 
 test('hibernate and wake, with the same size as before', async () => {

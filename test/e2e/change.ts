@@ -77,9 +77,11 @@ export const changeOfFive: Scenario = {
 async function leaderLast(trial: Trial): Promise<void> {
   const last = [...(await memberPods(trial, 'etcd'))].sort((a, b) => born(a) - born(b)).at(-1)?.metadata.name;
   const { status } = await getCluster(trial, 'etcd');
-  const handedOver = status?.history?.find(({ message }) => message.includes('is restarted.'))?.message;
+  const handedOver = status?.history?.find(
+    ({ reason, message }) => reason === 'MovingLeader' && message.includes('restart'),
+  )?.message;
   // On a busy machine an election may have come before.
-  const isLast = handedOver === undefined || handedOver.startsWith(`The operator moves leadership from ${last} `);
+  const isLast = handedOver === undefined || /etcd-\w+/.exec(handedOver)?.[0] === last;
   promise(isLast, `${last} was restarted last: ${handedOver}`);
   trial.tell(handedOver ?? 'the leader had changed before');
 }

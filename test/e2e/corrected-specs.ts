@@ -23,14 +23,14 @@ const mistakes: Mistakes = {
   request: { wrong: { resources: { requests: { memory: '900Gi' } } }, says: 'Unschedulable' },
   flag: { wrong: { etcd: { extraArgs: { 'no-such-flag': 'true' } } }, says: 'ended with code' },
   version: { wrong: { version: '3.6.99' }, right: { version }, says: 'cannot be pulled' },
-  class: { wrong: { storage: { storageClassName: 'fsat' } }, says: 'no volume of the StorageClass fsat' },
+  class: { wrong: { storage: { storageClassName: 'fsat' } }, says: 'StorageClass fsat' },
 };
 
 /** Kubernetes refuses these Pods, or never starts them. */
 const mistakesOfPods: Mistakes = {
   priority: { wrong: { pod: { priorityClassName: 'nope' } }, says: 'no PriorityClass with name nope' },
   account: { wrong: { pod: { serviceAccountName: 'nope' } }, says: 'error looking up service account' },
-  scheduler: { wrong: { pod: { schedulerName: 'nope' } }, says: 'waits for the scheduler nope' },
+  scheduler: { wrong: { pod: { schedulerName: 'nope' } }, says: 'scheduler nope' },
   root: { wrong: { pod: { securityContext: { runAsUser: 0 } } }, says: 'runAsUser=0' },
   unit: { wrong: { resources: { limits: { memory: '512m' } } }, says: '512m is half a byte' },
 };

@@ -47,7 +47,5 @@ async function move(trial: Trial, to: Medium): Promise<void> {
     `the members are on ${media.join()}`,
   );
   const { status } = await getCluster(trial, 'etcd');
-  trial.tell(
-    status?.history?.map(({ message }) => message).find((message) => message.startsWith('The operator removes ')) ?? '',
-  );
+  trial.tell(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message ?? '');
 }

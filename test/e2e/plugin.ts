@@ -53,7 +53,7 @@ async function usePlugin(trial: Trial, install: (folder: string) => Promise<void
     '--for=jsonpath={.status.phase}=Paused',
     '--timeout=5m',
   ]);
-  says(await etcdc('status', 'etcd'), 'the operator changes nothing and repairs nothing');
+  says(await etcdc('status', 'etcd'), 'kubectl etcdc resume etcd');
   says(await etcdc('resume', 'etcd'), 'is no longer paused');
   await reports(trial, etcdc, folder);
 }

@@ -24,11 +24,7 @@ export const restart: Scenario = {
     const is = ['Ready', 'UpToDate'].map((type) => conditionOf(held, type)?.status).join();
     promise(is === 'True,False' && held.status?.plan?.untilTime !== undefined, `Ready,UpToDate is ${is}`);
     await ask(trial, 'held', false);
-    await said(
-      trial,
-      'held',
-      (message) => message.startsWith('0 of 3 members restarted.') && message.includes('T23:00:00Z'),
-    );
+    await said(trial, 'held', (message) => message.includes('0 of 3') && message.includes('T23:00:00Z'));
     promise(uidsOf(await memberPods(trial, 'etcd')).join() === before.join(), 'restarted outside of the windows');
     await trial.api.delete(etcdOperations, { namespace: trial.namespace, name: 'held' });
     await restarted(trial, 'urgent', true);

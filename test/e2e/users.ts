@@ -84,7 +84,7 @@ async function byHandWithoutTLS(trial: Trial): Promise<void> {
   await turnOnByHand(trial, 'plain');
   const { status } = await planned(trial, 'plain', 'AuthenticationOn');
   const message = status?.plan?.message ?? '';
-  promise(message.includes('Set spec.tls.client.mode to Allow.'), `the status says: ${message}`);
+  promise(/spec\.tls\.client\.mode.*Allow/.test(message), `the status says: ${message}`);
   await applyCluster(trial, 'plain', { size: 3, tls: { client: { mode: 'Allow' } } });
   await staysOn(trial, 'plain');
 }

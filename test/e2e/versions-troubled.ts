@@ -50,8 +50,11 @@ async function unwell(trial: Trial, name: string): Promise<void> {
 /** The plan says first that the member is down, and then what waits for that. */
 async function waitsFor(trial: Trial, name: string): Promise<void> {
   const message = await untilCluster(trial, 'halted', `to wait for ${name}`, ({ status, metadata }) => {
-    const said = (status?.plan?.also ?? []).map((one) => one.message);
-    const found = said.find((words) => words.includes(`The next restart waits for ${name}`));
+    const also = status?.plan?.also ?? [];
+    const said = also.map((one) => one.message);
+    const found = also.find(
+      (one) => ['RollingOut', 'WaitingForVoters'].includes(one.reason) && one.message.includes(name),
+    )?.message;
     const isCurrent = status?.observedGeneration === metadata.generation;
     return isCurrent && found !== undefined ? { is: found } : { seen: `${status?.plan?.message} ${said.join(' ')}` };
   });

@@ -104,9 +104,7 @@ async function movedTo(trial: Trial, { size, others }: { size: string; others: r
   promise(found.length === 3 && found.every((each) => each === `${fixedClass} ${size}`), `the claims: ${found.join()}`);
   await quotasFit(trial);
   const { status } = await getCluster(trial, 'etcd');
-  trial.tell(
-    status?.history?.map(({ message }) => message).find((message) => message.startsWith('The operator removes ')) ?? '',
-  );
+  trial.tell(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message ?? '');
 }
 
 /** Each process was started with less than its volume has. */

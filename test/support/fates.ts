@@ -1,4 +1,6 @@
 // Members that have to go, for tables: what is observed of each.
+import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
+import { leavingMembers } from '../../src/controllers/cluster/gates/leaving.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import type { NodeFacts } from '../../src/controllers/cluster/observed/node.ts';
 import type { Retained } from '../../src/controllers/cluster/observed/claim.ts';
@@ -92,3 +94,10 @@ export const claimOfNamesake = (name: string): Retained => ({
 });
 
 export const namesOf = (...shorts: readonly string[]): readonly string[] => shorts.map(nameOf);
+
+/** Each member that must leave, with the kind of its fate. */
+export const fates = (o: Observed): readonly string[] =>
+  [...leavingMembers(o)].map(([{ name }, { kind }]) => `${name} ${kind}`);
+
+/** The causes in words, for a screen. */
+export const whyTheyLeave = (o: Observed): string => [...leavingMembers(o)].map(([, { why }]) => why).join('\n');

@@ -1,9 +1,11 @@
 // EtcdOperations in tests, and their controller for tests of the whole loop.
+import { expect } from '@jest/globals';
 import { runPass } from '../../src/controllers/passes.ts';
 import type { EtcdOperation, EtcdOperationSpec } from '../../src/crd/etcdoperation.ts';
 import { etcdOperations } from '../../src/crd/kinds.ts';
 import { KubeError } from '../../src/errors.ts';
 import { operationController } from '../../src/controllers/operation/controller.ts';
+import type { OperationPlan } from '../../src/controllers/operation/plan.ts';
 import { at, type Around, type Ground, type Operator } from './loop.ts';
 import { Passes } from './passes.ts';
 
@@ -13,6 +15,12 @@ export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOpera
   ignoreWindow: false,
   ...changes,
 });
+
+/** `says` is the kind and the reason. The words are on a screen in test/fixtures/words, because an operation has no other one. */
+export function expectProgress(plan: OperationPlan, says: string): void {
+  expect('reason' in plan ? `${plan.kind} ${plan.reason}` : plan.kind).toBe(says);
+  expect('message' in plan ? plan.message : '').toMatchSnapshot();
+}
 
 /** A user creates the operation a second later, so that all Pods are older. */
 export async function ask(ground: Ground, name: string, changes: Partial<EtcdOperationSpec> = {}): Promise<void> {

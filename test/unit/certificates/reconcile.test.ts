@@ -282,8 +282,7 @@ describe('somebody changes the Secret of the CA', () => {
 });
 
 test('a Secret of others with our name stays as it is, and the status says so', async () => {
-  const conflict =
-    'Secret/shop-client-tls has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.';
+  const conflict = expect.stringContaining('Secret/shop-client-tls');
   const theirs = { metadata: { ...at, name: 'shop-client-tls' }, data: { theirs: 'AA==' } };
   await ground.others.create(secrets, theirs);
   await untilIdle();
@@ -320,7 +319,7 @@ test('what a decision can use has no key', async () => {
 test('no Event has a key', async () => {
   await untilIdle();
   expect(JSON.stringify(certificates.events)).not.toMatch(/PRIVATE|BEGIN/);
-  expect(certificates.events.map(({ message }) => message)).toContain(
-    'The operator issued the certificate in Secret shop-server-tls: there was none. The certificate ends at 2026-04-01T00:00:00Z.',
+  expect(certificates.events.map(({ message }) => message)).toContainEqual(
+    expect.stringMatching(/shop-server-tls.*2026-04-01T00:00:00Z/),
   );
 });

@@ -60,8 +60,8 @@ test('a Secret of others stays, and all other certificates are renewed', async (
   const theirs = { metadata: { ...at, name: 'shop-user-app' }, data: { theirs: 'AA==' } };
   await ground.others.create(secrets, theirs);
   await untilIdle();
-  expect(certificates.events.map(({ message }) => message)).toContain(
-    'Secret/shop-user-app has a name that the cluster needs, and belongs to others. After you delete it, the operator creates its own.',
+  expect(certificates.events.map(({ message }) => message)).toContainEqual(
+    expect.stringContaining('Secret/shop-user-app'),
   );
   await edit(ground, { auth: withUsers('other') });
   await untilIdle();

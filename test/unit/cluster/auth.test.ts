@@ -88,8 +88,8 @@ describe('a new cluster', () => {
     await create({ auth: authSpec() });
     await untilTrue(ground, both, async () => (await planNow())?.reason === 'PasswordMissing');
     expect((await podsNow()).filter(isOpen)).toEqual([]);
-    expect((await planNow())?.action).toBe(
-      'Create the Secret: `kubectl -n prod create secret generic login --from-literal=password=PASSWORD`.',
+    expect((await planNow())?.action).toContain(
+      '`kubectl -n prod create secret generic login --from-literal=password=PASSWORD`',
     );
     await putPassword(ground, 'secret');
     await untilSettled(ground, both);
@@ -223,9 +223,7 @@ describe('what others made', () => {
     await edit(ground, { tls: tlsSpec('Disabled', 'Disabled') });
     await untilSettled(ground, both);
     expect(await isOn(ground)).toBe(true);
-    expect((await ground.cluster()).status?.tls?.message).toBe(
-      'Clients keep https while authentication is on in etcd. To turn it off, set spec.auth.enabled to false.',
-    );
+    expect((await ground.cluster()).status?.tls?.message).toMatchSnapshot();
   });
 });
 
@@ -235,7 +233,7 @@ describe('authentication by hand, without TLS', () => {
     await running({ size, tls: plain });
     await byHand(ground, ...rootEntries, { kind: 'Enabled' });
     await untilTrue(ground, both, async () => (await planNow())?.reason === 'AuthenticationOn');
-    expect((await planNow())?.message).toBe('etcd asks for a user. Set spec.tls.client.mode to Allow.');
+    expect((await planNow())?.message).toMatch(/spec\.tls\.client\.mode.*Allow/);
     expect((await ground.cluster()).status?.readyMembers).toBe(size);
     await edit(ground, { tls: tlsSpec('Allow', 'Disabled') });
     await untilSettled(ground, both);

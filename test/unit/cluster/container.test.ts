@@ -49,24 +49,21 @@ const ended = (exitCode: number, reason: string, message?: string) => ({
 });
 
 describe('a container', () => {
-  test.each<[string, Pod, string, string]>([
+  test.each<[string, Pod, string]>([
     [
       'is held when nothing but its ticket is missing',
       podWith(waiting('CreateContainerConfigError', `configmap "${name}-ticket" not found`)),
       'awaitsTicket',
-      '',
     ],
     [
       'is not held by another missing ConfigMap',
       podWith(waiting('CreateContainerConfigError', 'configmap "other" not found')),
       'pending',
-      'CreateContainerConfigError: configmap "other" not found',
     ],
     [
       'is not held before it has an address',
       podWith(withoutAddress(waiting('CreateContainerConfigError', `configmap "${name}-ticket" not found`))),
       'pending',
-      '',
     ],
     [
       'that is not scheduled is pending, in the words of the scheduler',
@@ -85,25 +82,17 @@ describe('a container', () => {
         { spec: { containers: [] } },
       ),
       'pending',
-      'Unschedulable: 0/3 nodes are available: 3 Insufficient memory',
     ],
     [
       'of a Pod that nobody has looked at is pending',
       podWith({}, { spec: { containers: [], schedulerName: 'nope' } }),
       'pending',
-      'its Pod waits for the scheduler nope',
     ],
-    [
-      'that is being created is pending',
-      podWith(waiting('ContainerCreating', '')),
-      'pending',
-      'its container is being created on node-1',
-    ],
+    ['that is being created is pending', podWith(waiting('ContainerCreating', '')), 'pending'],
     [
       'whose image cannot be pulled is pending, in the words of the registry',
       podWith(waiting('ErrImagePull', `rpc error: code = NotFound desc = ${notFound}`), withImage),
       'pending',
-      'its image etcd:v9 cannot be pulled: not found',
     ],
     [
       'whose image has a digest does not repeat it, nor the address of the registry',
@@ -112,31 +101,26 @@ describe('a container', () => {
         { spec: { containers: [{ name: 'etcd', image: `etcd:v9@sha256:${'0123456789abcdef'.repeat(4)}` }] } },
       ),
       'pending',
-      'its image etcd:v9@sha256:0123456789ab… cannot be pulled: lookup registry: no such host',
     ],
     [
       'that waits to pull its image again says the same',
       podWith(waiting('ImagePullBackOff', `Back-off pulling image "etcd:v9": ErrImagePull: ${notFound}`), withImage),
       'pending',
-      'its image etcd:v9 cannot be pulled: not found',
     ],
     [
       'that waits to pull its image again says less where its kubelet is older',
       podWith(waiting('ImagePullBackOff', 'Back-off pulling image "etcd:v9"'), withImage),
       'pending',
-      'its image etcd:v9 cannot be pulled',
     ],
     [
       'whose registry does not answer says so without the port, which is another one each time',
       podWith(waiting('ErrImagePull', 'dial: read udp 10.1.1.1:41234->10.0.0.10:53: i/o timeout'), withImage),
       'pending',
-      'its image etcd:v9 cannot be pulled: dial: read udp 10.1.1.1->10.0.0.10:53: i/o timeout',
     ],
     [
       'whose image has a bad name says so in the words of the kubelet',
       podWith(waiting('InvalidImageName', 'Failed to apply default image tag "etcd:"'), withImage),
       'pending',
-      'InvalidImageName: Failed to apply default image tag "etcd:"',
     ],
     [
       'whose volume is not mounted yet says where the reason can be found',
@@ -145,7 +129,6 @@ describe('a container', () => {
         conditions: [{ type: 'PodReadyToStartContainers', status: 'False' }],
       }),
       'pending',
-      `node-1 sets up its volume and network; if that lasts, \`kubectl describe pod ${name}\` says why`,
     ],
     [
       'that crashes has ended, with its last line',
@@ -155,7 +138,6 @@ describe('a container', () => {
         }),
       ),
       'exited',
-      'etcd ended with code 2: no space left',
     ],
     [
       'that ended as it was told, and was started often of late, is waited for by its kubelet',
@@ -165,13 +147,11 @@ describe('a container', () => {
         }),
       ),
       'exited',
-      'it was started often of late, so its kubelet waits up to 40s before it starts it again',
     ],
     [
       'that crashes is told with the last line, also where that is no JSON',
       podWith(waiting('CrashLoopBackOff', 'back-off', { lastState: ended(1, 'Error', 'panic: runtime error') })),
       'exited',
-      'etcd ended with code 1: panic: runtime error',
     ],
     [
       'that was given a flag that it does not take is told with it, not with the usage behind it',
@@ -185,35 +165,31 @@ describe('a container', () => {
         }),
       ),
       'exited',
-      'etcd ended with code 2: flag provided but not defined: -x',
     ],
     [
       'that crashes with a line that is JSON, and no object, is told with it',
       podWith(waiting('CrashLoopBackOff', 'back-off', { lastState: ended(1, 'Error', 'null') })),
       'exited',
-      'etcd ended with code 1: null',
     ],
     [
       'that crashes without a word says how it ended',
       podWith(waiting('CrashLoopBackOff', 'back-off', { lastState: ended(137, 'OOMKilled') })),
       'exited',
-      'etcd ended with code 137 (OOMKilled): it needs more memory',
     ],
     [
       'that has just ended has ended',
       podWith({ phase: 'Running', containerStatuses: [container({ state: ended(0, 'Completed') })] }),
       'exited',
-      'etcd ended with code 0 (Completed)',
     ],
-    ['runs', podWith({ phase: 'Running', containerStatuses: [container({ state: { running: {} } })] }), 'running', ''],
+    ['runs', podWith({ phase: 'Running', containerStatuses: [container({ state: { running: {} } })] }), 'running'],
     [
       'of a Pod that was evicted has ended, in the words of the kubelet',
       podWith({ phase: 'Failed', reason: 'Evicted', message: 'The node was low on resource: memory.' }),
       'exited',
-      'Evicted: The node was low on resource: memory',
     ],
-  ])('%s', (_, pod, state, message) => {
-    expect(containerFacts(pod)).toMatchObject({ state, message });
+  ])('%s', (_, pod, state) => {
+    expect(containerFacts(pod)).toMatchObject({ state });
+    expect(containerFacts(pod).message).toMatchSnapshot();
   });
 });
 

@@ -111,8 +111,8 @@ describe('a disk', () => {
     await untilTrue(ground, operator, async () => (await condition(ground, 'Ready'))?.status === 'True');
     const { status } = await ground.cluster();
     expect(status?.members?.map((m) => m.name)).not.toContain(wiped);
-    expect(status?.history?.map((past) => past.message)).toContainEqual(
-      expect.stringContaining(`The operator removes ${wiped}, because its disk is empty`),
+    expect(status?.history?.find(({ reason }) => reason === 'RemovingVoter')?.message).toMatch(
+      new RegExp(`${wiped}.*empty`),
     );
     ground.etcd.tick(3);
     expect([ground.etcd.violations, ground.etcd.missingWrites()]).toEqual([[], []]);

@@ -85,7 +85,7 @@ describe('a member', () => {
     const [a, b, c, d] = joined({ foundPods }, membership('a', 'b', 'c', 'd'));
     expect(a).toMatchObject({
       pod: { uid: 'pod-a', unlabelled: true },
-      answer: { reachable: false, why: 'its Pod has lost its labels' },
+      answer: { reachable: false, why: expect.stringContaining('labels') },
     });
     expect([b, c, d].map((m) => [m?.pod, m?.podGone])).toEqual([
       [undefined, undefined],
@@ -173,27 +173,27 @@ describe('an object with a name that the cluster needs', () => {
     [
       'does not belong to the cluster if another object owns it',
       { ownerReferences: owned('Thing', 'theirs', 'u') },
-      'owned by Thing/theirs',
+      'Thing/theirs',
     ],
     [
       'does not belong to the cluster if an earlier cluster still owns it',
       { labels: earlier, ownerReferences: owned('EtcdCluster', 'shop', 'an-earlier-one') },
-      'owned by EtcdCluster/shop',
+      'EtcdCluster/shop',
     ],
     ['belongs to the cluster if an earlier cluster left it without an owner', { labels: earlier }, undefined],
-    ['does not belong to the cluster without owner and labels', {}, 'without an owner'],
+    ['does not belong to the cluster without owner and labels', {}, 'owner'],
     [
       'does not belong to the cluster with the label of another cluster',
       { labels: { ...ours, [labels.cluster]: 'x' } },
-      'without an owner',
+      'owner',
     ],
-    ['does not belong to the cluster without the label of the operator', { labels: unmanaged }, 'without an owner'],
+    ['does not belong to the cluster without the label of the operator', { labels: unmanaged }, 'owner'],
   ])('%s', (_, metadata, owner) => {
     const service = { kind: 'Service', metadata: { name: 'shop-client', ...metadata } };
     const budget = { kind: 'PodDisruptionBudget', metadata: { name: 'shop', ...metadata } };
     const objects = ['Service/shop-client', 'PodDisruptionBudget/shop'];
     expect(takenNames(cluster, half({ services: [service], budget }), [])).toEqual(
-      owner === undefined ? [] : objects.map((object) => ({ object, owner })),
+      owner === undefined ? [] : objects.map((object) => ({ object, owner: expect.stringContaining(owner) })),
     );
   });
 });

@@ -37,6 +37,6 @@ test('each CA changes once', async () => {
     ground.now += 20_000;
   }
   expect(await isDone(ground, 'now')).toBe(true);
-  const created = certificates.events.filter(({ message }) => message.startsWith('The operator created a CA'));
+  const created = certificates.events.filter(({ message }) => /created.*CA/.test(message));
   expect(created).toHaveLength(2);
 });

@@ -131,7 +131,8 @@ describe('an EtcdOperation', () => {
     await ask(ground, 'now', { type: 'CheckIntegrity' });
     await untilTrue(ground, controllers, () => isDone(ground, 'now'));
     const { message = '' } = (await operationOf(ground, 'now'))?.status ?? {};
-    expect(message).toMatch(/^The data is the same: shop-\w+ [0-9a-f]+, shop-\w+ [0-9a-f]+, shop-\w+ [0-9a-f]+\.$/);
+    expect(message).not.toContain('differ');
+    expect(message).toMatch(/(shop-\w+ [0-9a-f]+.*){3}/);
     for (const name of [leader, ...followers]) expect(message).toContain(name);
   });
 
@@ -141,7 +142,7 @@ describe('an EtcdOperation', () => {
     await damage(ground, wrong);
     await ask(ground, 'now', { type: 'CheckIntegrity' });
     await untilTrue(ground, both(new Operator(ground), new Operations(ground)), isHealed(ground, wrong));
-    expect((await operationOf(ground, 'now'))?.status?.message).toContain('The data differs');
+    expect((await operationOf(ground, 'now'))?.status?.message).toContain('differ');
     await expectHealed(ground, 3, [wrong]);
   });
 

@@ -8,8 +8,8 @@ import { checked, wanted } from '../../support/walks.ts';
 const newest = 'gcr.io/etcd-development/etcd:v3.7.3';
 
 const bad = [
-  ['contains another version than its tag', { says: '3.6.1' }, 'contains etcd 3.6.1'],
-  ['cannot be pulled', { reason: 'ErrImagePull', message: 'no such tag' }, 'cannot be pulled: no such tag'],
+  ['contains another version than its tag', { says: '3.6.1' }, '3.6.1)'],
+  ['cannot be pulled', { reason: 'ErrImagePull', message: 'no such tag' }, 'no such tag'],
 ] as const;
 
 test.each(bad.flatMap((each) => [3, 1].map((size) => [...each, size] as const)))(

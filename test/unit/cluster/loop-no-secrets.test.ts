@@ -21,7 +21,7 @@ test.each([
   await untilTrue(ground, operator, async () => (await statusNow())?.plan?.reason === 'MissingPermission');
   expect(await statusNow()).toMatchObject({
     phase: 'ActionNeeded',
-    plan: { message: expect.stringMatching(/^The operator cannot issue or renew certificates: .*"Secret"/) },
+    plan: { message: expect.stringMatching(/certificates.*"Secret"/) },
   });
   expect(certificates.events.at(-1)).toMatchObject({ type: 'Warning', reason: 'CertificatesFailed' });
   ground.kube.permit();

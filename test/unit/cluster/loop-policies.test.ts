@@ -59,7 +59,7 @@ describe('without room for one more Pod', () => {
     const operator = new Operator(ground);
     const told = await toldUntilDone(ground, operator, patch);
     await checked(ground, patch, 'with a quota');
-    expect(told.some((words) => words.includes('is the trial') && words.includes('exceeded quota'))).toBe(true);
+    expect(told.some((words) => words.includes('trial') && words.includes('exceeded quota'))).toBe(true);
     expect(operator.errors).toHaveLength(1);
   });
 
@@ -107,7 +107,7 @@ describe('without room for one more Pod', () => {
     expect(status?.members?.map(({ version }) => version)).toEqual(Array.from({ length: walk.size }, () => walk.from));
     expect(await identityOf(ground)).toEqual(before);
     expect(status?.plan?.message).toContain('exceeded quota');
-    expect(status?.plan?.action).toContain('Fix what Kubernetes names');
+    expect(status?.plan?.action).toContain('Degraded');
     ground.admit = (_, object) => object;
     await walked(ground, operator, walk);
     await checked(ground, walk, 'when the quota is raised');

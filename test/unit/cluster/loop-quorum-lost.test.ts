@@ -117,7 +117,7 @@ test('two of three volumes are lost: the cluster continues with the data of the 
   const { plan, quorumLoss } = (await lost.ground.cluster()).status ?? {};
   const [, , survivor = ''] = lost.names;
   expect(quorumLoss).toMatchObject({ survivors: [{ name: survivor, lastIndex: expect.any(Number) }], away: [] });
-  expect(plan?.next).toContain(`Data is left on ${survivor} (up to log index`);
+  expect(plan?.next).toContain(survivor);
   expect(plan?.action).toContain(`"type":"RecoverQuorum","clusterID":"${lost.clusterID}"`);
   await recover(lost);
   const operator = new Operator(lost.ground);

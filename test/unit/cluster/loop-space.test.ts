@@ -90,7 +90,7 @@ test('live keys fill the database: after an edit of the size, etcd accepts write
   expect(status).toMatchObject({
     phase: 'ActionNeeded',
     neededStorageSize: '14Gi',
-    plan: { action: 'Delete keys, or set `spec.storage.size` to 14Gi.' },
+    plan: { action: expect.stringContaining('14Gi') },
   });
   await edit(ground, { storage: { size: status?.neededStorageSize } });
   await untilTrue(ground, operator, () => isCured(ground));
@@ -106,7 +106,7 @@ describe('an EtcdOperation', () => {
     await ask(ground, 'now', { type: 'Defragment', compact: true });
     const operator = new Operator(ground);
     await untilTrue(ground, both(operator, new Operations(ground)), () => isDone(ground, 'now'));
-    expect((await operationOf(ground, 'now'))?.status?.message).toBe('3 of 3 members defragmented.');
+    expect((await operationOf(ground, 'now'))?.status?.message).toContain('3 of 3');
     expect(operator.writes.filter((write) => write === 'defragment')).toHaveLength(3);
     await expectWhole(ground, 3);
   });

@@ -12,7 +12,7 @@ import { hibernate } from '../../../src/controllers/cluster/rules/birth/hibernat
 import { scale } from '../../../src/controllers/cluster/rules/members/scale.ts';
 import { pods } from '../../../src/controllers/cluster/rules/birth/pods.ts';
 import { storage } from '../../../src/controllers/cluster/rules/change/storage.ts';
-import { connectedTo } from '../../support/fates.ts';
+import { connectedTo, fates, whyTheyLeave } from '../../support/fates.ts';
 import {
   down,
   member,
@@ -58,38 +58,32 @@ describe('its data is lost', () => {
     const o = observed(spec, members(m, memory('b'), onDisk('c')));
     return whyDataGone(o, m);
   };
-  const isGone = 'its PVC is deleted';
-  const wasInMemory = 'its data was in the memory of a Pod that no longer exists';
 
-  test.each<[string, Modifier, Member, string | undefined]>([
-    ['not because a list lacks its PVC', to('Memory'), bare('a', 'Disk'), undefined],
-    ['not while its medium is unknown', to('Memory'), bare('a'), undefined],
-    ['not in memory, before the operator has looked for its PVC by name', to('Disk'), bare('a', 'Memory'), undefined],
-    ['not because only its Pod is deleted', to('Disk'), { ...bare('a', 'Memory'), podGone: true }, undefined],
+  test.each<[string, Modifier, Member, boolean]>([
+    ['not because a list lacks its PVC', to('Memory'), bare('a', 'Disk'), false],
+    ['not while its medium is unknown', to('Memory'), bare('a'), false],
+    ['not in memory, before the operator has looked for its PVC by name', to('Disk'), bare('a', 'Memory'), false],
+    ['not because only its Pod is deleted', to('Disk'), { ...bare('a', 'Memory'), podGone: true }, false],
     [
       'not in memory, before the operator has looked for its Pod by name',
       to('Disk'),
       { ...bare('a', 'Memory'), claimGone: true },
-      undefined,
+      false,
     ],
-    ['with its PVC', to('Memory'), lookedFor(bare('a', 'Disk')), isGone],
-    ['with its Pod, if it was in memory', to('Disk'), lookedFor(bare('a', 'Memory')), wasInMemory],
-    ['not with its Pod, if it is on a volume', to('Memory'), onDisk('a', noPod()), undefined],
-    ['not because a member in memory has no PVC', to('Disk'), lookedFor(memory('a', unreachable())), undefined],
+    ['with its PVC', to('Memory'), lookedFor(bare('a', 'Disk')), true],
+    ['with its Pod, if it was in memory', to('Disk'), lookedFor(bare('a', 'Memory')), true],
+    ['not with its Pod, if it is on a volume', to('Memory'), onDisk('a', noPod()), false],
+    ['not because a member in memory has no PVC', to('Disk'), lookedFor(memory('a', unreachable())), false],
     [
       'with a restart of its node, if it was in memory',
       to('Disk'),
       memory('a', down('etcd ended with code 1', 'EmptyDisk')),
-      'its data was in memory, and its node has restarted',
+      true,
     ],
-    [
-      'if its disk is empty',
-      to('Memory'),
-      onDisk('a', down('etcd ended with code 1', 'EmptyDisk')),
-      'its disk is empty',
-    ],
-  ])('%s', (_, spec, m, why) => {
-    expect(of(spec, m)).toBe(why);
+    ['if its disk is empty', to('Memory'), onDisk('a', down('etcd ended with code 1', 'EmptyDisk')), true],
+  ])('%s', (_, spec, m, isLost) => {
+    expect(of(spec, m) !== undefined).toBe(isLost);
+    if (isLost) expect(of(spec, m)).toMatchSnapshot();
   });
 
   test('a member in memory does not leave because it has no PVC', () => {
@@ -100,20 +94,16 @@ describe('its data is lost', () => {
 });
 
 describe('replaced is', () => {
-  const fates = (o: Observed) => [...leavingMembers(o)].map(([{ name }, { kind, why }]) => `${name} ${kind}: ${why}`);
-  const leaves = (name: string | undefined, from: 'Disk' | 'Memory') =>
-    from === 'Disk'
-      ? `${name ?? ''} Outdated: its data is on a volume, and the spec asks for memory`
-      : `${name ?? ''} Outdated: its data is in memory, and the spec asks for a volume`;
+  const leaves = (name: string | undefined) => `${name ?? ''} Outdated`;
   const only = members(member('a', voter(), connectedTo(), pod({ medium: 'Disk' })));
   const way = withSpec({ version: '3.5.35' });
 
   test.each<[string, Observed, readonly string[]]>([
-    ['each member on a volume, a follower first', observed(to('Memory'), disks), [leaves(b, 'Disk')]],
-    ['no member that has moved already', observed(to('Memory'), mixed), [leaves(c, 'Disk')]],
-    ['the leader last', observed(to('Memory'), members(onDisk('a'), memory('b'), memory('c'))), [leaves(a, 'Disk')]],
-    ['each member in memory', observed(to('Disk'), mixed), [leaves(b, 'Memory')]],
-    ['the only voter', observed(to('Memory'), withSpec({ size: 1 }), only), [leaves(a, 'Disk')]],
+    ['each member on a volume, a follower first', observed(to('Memory'), disks), [leaves(b)]],
+    ['no member that has moved already', observed(to('Memory'), mixed), [leaves(c)]],
+    ['the leader last', observed(to('Memory'), members(onDisk('a'), memory('b'), memory('c'))), [leaves(a)]],
+    ['each member in memory', observed(to('Disk'), mixed), [leaves(b)]],
+    ['the only voter', observed(to('Memory'), withSpec({ size: 1 }), only), [leaves(a)]],
     ['no member with updatePolicy InPlace', observed(to('Memory', 'InPlace'), disks), []],
     [
       'no member while the rollout is paused',
@@ -125,10 +115,11 @@ describe('replaced is', () => {
     [
       'no member while another must leave',
       observed(to('Memory'), members(onDisk('a'), lookedFor(bare('b', 'Disk')), onDisk('c'))),
-      [`${b ?? ''} Lost: its PVC is deleted`],
+      [`${b ?? ''} Lost`],
     ],
   ])('%s', (_, o, expected) => {
     expect(fates(o)).toEqual(expected);
+    if (expected.length > 0) expect(whyTheyLeave(o)).toMatchSnapshot();
   });
 
   test.each<[string, Modifier, string]>([
@@ -157,7 +148,7 @@ describe('replaced is', () => {
     const o = observed(to('Disk'), mixed);
     expect(conditions(o, plan(o)).find(({ type }) => type === 'UpToDate')).toMatchObject({
       status: 'False',
-      message: `The volumes of ${b ?? ''} differ from the spec.`,
+      message: expect.stringContaining(nameOf('b')),
     });
   });
 });
@@ -225,7 +216,7 @@ describe('a cluster is not hibernated', () => {
   test('while a member has its data in memory', () => {
     const o = observed(to('Disk'), withSpec({ size: 0 }), withStatus({ wantedSize: 3 }), mixed);
     expect(said(hibernate, o)).toBeUndefined();
-    expect(JSON.stringify(plan(o))).toContain('members with storage.medium Memory lose their data');
+    expect(JSON.stringify(plan(o))).toContain('storage.medium');
   });
 
   test('until all members have moved', () => {

@@ -10,7 +10,7 @@ import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import { downgrade } from '../../../src/controllers/cluster/rules/members/downgrade.ts';
 import { rollout } from '../../../src/controllers/cluster/rules/change/rollout.ts';
 import { pods } from '../../../src/kube/objects.ts';
-import { since } from '../../support/fates.ts';
+import { since, fates, whyTheyLeave } from '../../support/fates.ts';
 import { all, edit, isSettled, settled } from '../../support/lifecycle.ts';
 import { expectWhole, untilTrue } from '../../support/loop-end.ts';
 import { Ground, Operator } from '../../support/loop.ts';
@@ -98,11 +98,12 @@ describe('during a downgrade, members in memory only get the new image', () => {
   });
 });
 
-test.each<[string, Modifier, string]>([
-  ['the rest of the spec', larger, 'it runs an earlier spec, and a restart would lose its data in memory'],
-  ['a restart', asked(), 'EtcdOperation nightly asks for a restart, and a restart would lose its data in memory'],
-])('after the downgrade, replacements join for %s', (_, change, why) => {
-  expect([...leavingMembers(is(change, done))].map(([m, fate]) => [m.name, fate.why])).toEqual([['shop-bbbbb', why]]);
+test.each<[string, Modifier]>([
+  ['the rest of the spec', larger],
+  ['a restart', asked()],
+])('after the downgrade, replacements join for %s', (_, change) => {
+  expect(fates(is(change, done))).toEqual(['shop-bbbbb Outdated']);
+  expect(whyTheyLeave(is(change, done))).toMatchSnapshot();
 });
 
 test('a Pod in memory never ends for a change, even if the replacement has to wait', () => {

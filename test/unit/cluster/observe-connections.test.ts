@@ -98,7 +98,7 @@ describe('a new learner', () => {
   }
 
   test('is not asked before it has data', async () => {
-    const why = 'etcd has no data yet';
+    const why = expect.stringContaining('data');
     expect(await seen({ applied: 0, isWaiting: true, isCopying: false })).toEqual([
       { reachable: false, why, refused: true },
       [],

@@ -1,10 +1,9 @@
 // A larger volume for the only voter. If its quota changes too, a member with a volume of the new size replaces the voter.
 import { expect, test } from '@jest/globals';
-import { leavingMembers } from '../../../src/controllers/cluster/gates/leaving.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { plan } from '../../../src/controllers/cluster/plan.ts';
 import { storageClasses } from '../../../src/kube/objects.ts';
-import { connectedTo } from '../../support/fates.ts';
+import { connectedTo, fates, whyTheyLeave } from '../../support/fates.ts';
 import { edit, settled } from '../../support/lifecycle.ts';
 import { untilSettled, untilTrue } from '../../support/loop-end.ts';
 import { Ground, Operator } from '../../support/loop.ts';
@@ -17,13 +16,11 @@ const alone = (...modifiers: Parameters<typeof onVolume>[1][]): Modifier =>
   members(member('a', voter(), connectedTo(), sized('8Gi'), ...modifiers));
 const only = (...modifiers: readonly Modifier[]): Observed =>
   observed(withSpec({ size: 1 }), budgetOf(1), may, alone(), ...modifiers);
-const fates = (o: Observed) => [...leavingMembers(o)].map(([{ name }, { kind, why }]) => `${name} ${kind}: ${why}`);
 
 test('the only voter is replaced', () => {
   const o = only(wants('16Gi'));
-  expect(fates(o)).toEqual([
-    'shop-aaaaa Outdated: its volume must grow from 8Gi to 16Gi with its quota, and the only voter cannot restart without an outage',
-  ]);
+  expect(fates(o)).toEqual(['shop-aaaaa Outdated']);
+  expect(whyTheyLeave(o)).toMatchSnapshot();
   expect(plan(o)).toMatchObject({ reason: 'CreatingMembers' });
 });
 

@@ -19,7 +19,7 @@ const requiring = (...nodeSelectorTerms: Term[]) =>
   exampleSpec({
     pod: { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } },
   });
-const none = 'does not match pod.affinity.nodeAffinity';
+const none = expect.stringContaining('pod.affinity.nodeAffinity');
 
 describe('on a node of zone z1 with 8 cores', () => {
   const on = (spec: ReturnType<typeof exampleSpec>) => whyNotOn(spec, 'node-1', { zone: 'z1', cores: '8' });
@@ -62,7 +62,7 @@ describe('on a node of zone z1 with 8 cores', () => {
     ['an unknown operator counts as met', [label('zone', 'Like', 'y')], true],
     ['an unknown field counts as met', [{ matchFields: [{ key: 'spec.x', operator: 'In', values: ['y'] }] }], true],
   ])('%s', (_, terms, isMet) => {
-    expect(on(requiring(...terms))).toBe(isMet ? undefined : none);
+    expect(on(requiring(...terms))).toEqual(isMet ? undefined : none);
   });
 
   const asWritten = (nodeAffinity: string): SpecChanges =>
@@ -70,7 +70,7 @@ describe('on a node of zone z1 with 8 cores', () => {
   const terms = (written: string): string =>
     `{"requiredDuringSchedulingIgnoredDuringExecution":{"nodeSelectorTerms":${written}}}`;
 
-  test.each<[string, string, string | undefined]>([
+  test.each<[string, string, unknown]>([
     ['terms that are not a list', terms('"z1"'), undefined],
     ['required terms that are null', '{"requiredDuringSchedulingIgnoredDuringExecution":null}', undefined],
     ['no node affinity', 'null', undefined],
@@ -84,16 +84,14 @@ describe('on a node of zone z1 with 8 cores', () => {
     ],
   ])('%s: no exception', (_, nodeAffinity, why) => {
     const spec = exampleSpec(asWritten(nodeAffinity));
-    expect(on(spec)).toBe(why);
+    expect(on(spec)).toEqual(why);
     expect(labelsNamed(spec).filter((key) => key !== 'zone')).toEqual([]);
   });
 
   test('nodeSelector counts too, and is named first', () => {
     const { pod } = requiring(label('zone', 'In', 'z2'));
-    expect(on(exampleSpec({ pod: { ...pod, nodeSelector: { zone: 'z1' } } }))).toBe(none);
-    expect(on(exampleSpec({ pod: { ...pod, nodeSelector: { zone: 'z3' } } }))).toBe(
-      'lacks the label zone=z3 of pod.nodeSelector',
-    );
+    expect(on(exampleSpec({ pod: { ...pod, nodeSelector: { zone: 'z1' } } }))).toEqual(none);
+    expect(on(exampleSpec({ pod: { ...pod, nodeSelector: { zone: 'z3' } } }))).toMatch(/zone=z3.*pod\.nodeSelector/);
   });
 });
 

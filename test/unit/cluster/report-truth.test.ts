@@ -26,12 +26,16 @@ import {
   withSpec,
   withStatus,
 } from '../../support/observed.ts';
+import { membersIn } from '../../support/wording.ts';
 
 const statusFor = (o: Observed, failure?: Failure) => statusOf(o, plan(o), failure);
 
+const find = (o: Observed, type: string, failure?: Failure) =>
+  statusFor(o, failure).conditions?.find((c) => c.type === type);
+
 function conditionOf(o: Observed, type: string, failure?: Failure): string {
-  const found = statusFor(o, failure).conditions?.find((c) => c.type === type);
-  return `${found?.status ?? ''} ${found?.reason ?? ''}: ${found?.message ?? ''}`;
+  const found = find(o, type, failure);
+  return `${found?.status ?? ''} ${found?.reason ?? ''}`;
 }
 
 const threeWithC = (...changes: Parameters<typeof member>[1][]): Observed =>
@@ -55,15 +59,15 @@ describe('failuresTolerated', () => {
       return { ...before, foreign: [stranger], membership: { known: true, members: [...listed, stranger] } };
     });
     expect(statusFor(o)).toMatchObject({ size: 4, readyMembers: 3, failuresTolerated: 0 });
-    expect(conditionOf(o, 'Degraded')).toBe(
-      'False AllHealthy: All voters that this operator created are healthy. The others are unknown.',
-    );
+    expect(conditionOf(o, 'Degraded')).toBe('False AllHealthy');
+    expect(find(o, 'Degraded')?.message).toMatchSnapshot();
   });
 
   test('does not count a voter that still answers as a learner', () => {
     const o = threeWithC(running({ isLearner: true, linearizable: false }));
     expect(statusFor(o)).toMatchObject({ readyMembers: 2, failuresTolerated: 0 });
-    expect(conditionOf(o, 'Degraded')).toBe('True MembersUnhealthy: Not healthy: shop-ccccc.');
+    expect(conditionOf(o, 'Degraded')).toBe('True MembersUnhealthy');
+    expect(membersIn(find(o, 'Degraded'))).toEqual([nameOf('c')]);
     expect(statusFor(o).members?.[2]).toMatchObject({ healthy: false, message: expect.stringMatching(/vote/) });
   });
 
@@ -82,7 +86,8 @@ describe('the role', () => {
     const d = member('d', latched({ removed: 'Scaled' }), ticket('voided'), running());
     const o = observed(members(member('a', voter()), member('b', voter()), member('c', voter()), d));
     expect(roles(o)).toMatchObject({ 'shop-ddddd': 'removed' });
-    expect(statusFor(o).members?.at(-1)).toMatchObject({ healthy: false, message: 'it has left the cluster' });
+    expect(statusFor(o).members?.at(-1)).toMatchObject({ healthy: false });
+    expect(statusFor(o).members?.at(-1)?.message).toMatchSnapshot();
   });
 
   test('of a voter whose PVC is deleted stays, while there is no membership list', () => {
@@ -93,14 +98,15 @@ describe('the role', () => {
 });
 
 describe('Stalled', () => {
-  const says = '`status.plan` says what the operator does or waits for.';
-
-  test.each<[string, Observed, string]>([
-    ['says that you have nothing to do, if the cluster is settled', observed(), 'You have nothing to do.'],
-    ['promises nothing during a wait', threeWithC(down(), pod({ inQuorum: false })), says],
-    ['promises nothing during a pause', observed(withSpec({ paused: true })), says],
-    ['points to the plan during an act', threeWithC(noPod(), claim({})), says],
-  ])('%s', (_, o, words) => expect(conditionOf(o, 'Stalled')).toBe(`False NotStalled: ${words}`));
+  test.each<[string, Observed]>([
+    ['says that you have nothing to do, if the cluster is settled', observed()],
+    ['promises nothing during a wait', threeWithC(down(), pod({ inQuorum: false }))],
+    ['promises nothing during a pause', observed(withSpec({ paused: true }))],
+    ['points to the plan during an act', threeWithC(noPod(), claim({}))],
+  ])('%s', (_, o) => {
+    expect(conditionOf(o, 'Stalled')).toBe('False NotStalled');
+    expect(find(o, 'Stalled')?.message).toMatchSnapshot();
+  });
 
   test('is False during an act, but names the problem that needs a person', () => {
     const o = threeWithC(noPod(), claim({}));
@@ -109,15 +115,15 @@ describe('Stalled', () => {
     expect(phase).toBe('ActionNeeded');
     expect(conditions?.find(({ type }) => type === 'Stalled')).toMatchObject({
       status: 'False',
-      message: 'The operator continues, but `status.plan.also` has something that you must do.',
+      message: expect.stringContaining('status.plan.also'),
     });
   });
 });
 
 describe('Available', () => {
   test.each([
-    ['NOSPACE', 'NoSpace: etcd refuses writes. The database is full.'],
-    ['CORRUPT', 'Corrupt: etcd refuses writes. The data of some members differs.'],
+    ['NOSPACE', 'NoSpace'],
+    ['CORRUPT', 'Corrupt'],
   ] as const)('and Degraded say that the alarm %s stops writes', (type, says) => {
     const o = threeWithC(running({ alarms: [{ type }] }));
     expect([conditionOf(o, 'Available'), conditionOf(o, 'Degraded')]).toEqual([`False ${says}`, `True ${says}`]);
@@ -131,7 +137,7 @@ describe('Available', () => {
       cluster: { ...o.cluster, metadata: { ...metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } },
     };
     for (const type of ['Available', 'Degraded']) {
-      expect(conditionOf(deleted, type)).toBe('False Deleting: The cluster is being deleted.');
+      expect(conditionOf(deleted, type)).toBe('False Deleting');
     }
   });
 
@@ -146,9 +152,9 @@ describe('Available', () => {
 });
 
 test('UpToDate compares the number of voters with the spec', () => {
-  expect(conditionOf(observed(withSpec({ size: 1 })), 'UpToDate')).toBe(
-    'False SizeDiffers: The cluster has 3 voters, and the spec asks for 1.',
-  );
+  const o = observed(withSpec({ size: 1 }));
+  expect(conditionOf(o, 'UpToDate')).toBe('False SizeDiffers');
+  expect(find(o, 'UpToDate')?.message).toMatchSnapshot();
 });
 
 test('the plan says only once what a replacement lacks', () => {
@@ -165,14 +171,14 @@ test('the plan says only once what a replacement lacks', () => {
 describe('a refusal', () => {
   const failure: Failure = { reason: 'Forbidden', message: 'pods is forbidden.', degrades: true };
   const o = threeWithC(noPod());
-  const words = 'The last attempt failed, and the operator tries again: pods is forbidden.';
 
   test('is in the plan, and in Degraded with the unhealthy members', () => {
     expect(statusFor(o, failure).plan).toMatchObject({
       reason: plan(o).reason,
-      message: 'Kubernetes refuses a step: pods is forbidden.',
+      message: expect.stringContaining(failure.message),
     });
-    expect(conditionOf(o, 'Degraded', failure)).toBe(`True Forbidden: ${words} Not healthy: ${nameOf('c')}.`);
+    expect(conditionOf(o, 'Degraded', failure)).toBe('True Forbidden');
+    expect(find(o, 'Degraded', failure)?.message).toMatch(/pods is forbidden.*shop-ccccc/);
   });
 
   test('that lasts for a minute needs a person', () => {
@@ -185,20 +191,19 @@ describe('a refusal', () => {
 
   test('names the object once, so that the cause has room in the plan', () => {
     const message = 'create Pod prod/shop-x: pods "shop-x" is forbidden: exceeded quota';
-    expect(statusFor(o, { ...failure, message }).plan?.message).toBe(
-      'Kubernetes refuses a step: create Pod prod/shop-x: exceeded quota.',
-    );
+    expect(statusFor(o, { ...failure, message }).plan?.message).toContain('create Pod prod/shop-x: exceeded quota');
   });
 
   test('that is long is whole in Degraded, and cut off in the plan', () => {
     const long = { ...failure, message: 'x'.repeat(500) };
-    expect(conditionOf(o, 'Degraded', long)).toContain(long.message);
+    expect(find(o, 'Degraded', long)?.message).toContain(long.message);
     expect(statusFor(o, long).plan?.message).toMatch(/^.{199}…$/);
   });
 
   test('that ends by itself is whole in the plan, because no condition has it', () => {
     const passing = { ...failure, message: 'x'.repeat(500), degrades: false };
-    expect(conditionOf(o, 'Degraded', passing)).toBe(`True MembersUnhealthy: Not healthy: ${nameOf('c')}.`);
+    expect(conditionOf(o, 'Degraded', passing)).toBe('True MembersUnhealthy');
+    expect(find(o, 'Degraded', passing)?.message).not.toContain(passing.message);
     expect(statusFor(o, passing).plan?.next).toContain(passing.message);
   });
 

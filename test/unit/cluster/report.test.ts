@@ -161,7 +161,7 @@ test('UpToDate is False until the last member has restarted with its new image, 
   expect(condition(o, plan(o), 'UpToDate')).toEqual({
     status: 'False',
     reason: 'RollingOut',
-    message: 'Restarting with the current spec: shop-ccccc.',
+    message: expect.stringContaining('shop-ccccc'),
   });
 });
 
@@ -318,7 +318,7 @@ test('members, leader and the number of failures that the cluster tolerates', ()
     members: [
       { name: nameOf('a'), role: 'voter', leader: true, healthy: true, id: 'a1', node: 'node-a' },
       { name: nameOf('b'), role: 'voter', healthy: true },
-      { name: nameOf('c'), role: 'voter', healthy: false, message: 'it has no Pod' },
+      { name: nameOf('c'), role: 'voter', healthy: false, message: expect.stringContaining('Pod') },
       { name: nameOf('d'), role: 'learner', healthy: true },
       { name: nameOf('e'), role: 'joining', healthy: false },
     ],

@@ -53,7 +53,7 @@ test('the operator does not choose between an empty cluster and the lost one tha
   const old = snapshot('old', { clusterID: 'c0', revision: '48211', startTime: '2026-01-03T00:00:00Z', location });
   const empty = snapshot('empty', { clusterID: 'c1', revision: '1', startTime: '2026-01-04T00:00:00Z', location });
   expect(newestGood([old, empty])).toEqual({
-    unclear: 'the newest snapshot, empty, has revision 1, but old of another etcd cluster has revision 48211',
+    unclear: expect.stringMatching(/empty.* 1\b.*old.*48211/),
   });
   const successor = snapshot('new', { ...empty.status, revision: '1000048300' });
   expect(newestGood([old, successor])).toEqual({ location });

@@ -55,7 +55,7 @@ describe('a learner that catches up', () => {
     for (let i = 0; i < 2_400; i += 1) await ground.etcd.write({ host, serverName: host }, `more-${String(i)}`);
     const plan = async () => (await status(ground))?.plan;
     await untilTrue(ground, operator, async () => (await plan())?.reason === 'LearnerCatchingUp');
-    expect((await plan())?.message).toMatch(/about 2000 log entries/);
+    expect((await plan())?.message).toMatch(/\b2000\b/);
     const before = ground.kube.writes.length;
     for (let i = 0; i < 5; i += 1) {
       await ground.moves();

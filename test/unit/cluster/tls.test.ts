@@ -228,10 +228,8 @@ describe('somebody writes another CA into the Secret of a CA', () => {
       for (let n = 0; n < 5; n += 1) await careful.pass();
       const leaf = await secretOf(ground, name === 'peer-ca' ? 'peer-tls' : 'client-tls');
       expect(new X509Certificate(fieldOf(leaf, 'tls.crt')).issuer).toBe('CN=company');
-      const advice = name === 'peer-ca' ? '' : ' Applications must read ca.crt again.';
-      expect(certificates.events.map(({ message }) => message)).toContain(
-        `Somebody has changed Secret shop-${name}. Its CA issues certificates when all members trust it. If the key is not ECDSA P-256, or the CA ends within two years, the operator creates another.${advice}`,
-      );
+      const told = certificates.events.filter(({ message }) => message.includes(`shop-${name}`));
+      expect(told.map(({ message }) => message)).toMatchSnapshot();
       await expectWhole(ground, 3);
     },
   );

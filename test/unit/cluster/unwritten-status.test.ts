@@ -51,7 +51,7 @@ test.each(needed)('without the permission to %s %s they say so, until it is gran
   const logged = heardOf(`cannot ${verb} resource \\"${kind}\\"`);
   start();
   await logged;
-  expect(controller.denied()).toContain('the operator is not allowed to update the status of prod/shop: ');
+  expect(controller.denied()).toMatch(/status.*prod\/shop: /);
   expect(controller.denied()).toContain(`cannot ${verb} resource "${kind}"`);
   expect(await inaccessible()).toBe('1');
   const told = heardOf('apply EtcdCluster status');

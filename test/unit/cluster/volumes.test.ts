@@ -1,6 +1,5 @@
 // Members and the volumes that they have: what fits in their Pods, which members restart, and which are replaced.
 import { describe, expect, test } from '@jest/globals';
-import { leavingMembers } from '../../../src/controllers/cluster/gates/leaving.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { ClaimFacts } from '../../../src/controllers/cluster/observed/claim.ts';
 import { isOutdated } from '../../../src/controllers/cluster/assess/outdated.ts';
@@ -9,7 +8,7 @@ import { conditions } from '../../../src/controllers/cluster/report/conditions.t
 import { rollout } from '../../../src/controllers/cluster/rules/change/rollout.ts';
 import { pods } from '../../../src/controllers/cluster/rules/birth/pods.ts';
 import { quotaForVolume } from '../../../src/etcd/arguments.ts';
-import { connectedTo, nodeIs, since } from '../../support/fates.ts';
+import { connectedTo, nodeIs, since, fates, whyTheyLeave } from '../../support/fates.ts';
 import {
   claim,
   member,
@@ -34,6 +33,7 @@ import {
 } from '../../support/on-volumes.ts';
 import { said } from '../../support/rule-table.ts';
 import { exampleSpec } from '../desired/example.ts';
+import { membersIn } from '../../support/wording.ts';
 
 const GiB = 2 ** 30;
 const { etcd } = exampleSpec();
@@ -168,10 +168,9 @@ describe('the restart for a larger quota', () => {
 });
 
 describe('replaced by a member on another volume is', () => {
-  const fates = (o: Observed) => [...leavingMembers(o)].map(([{ name }, { kind, why }]) => `${name} ${kind}: ${why}`);
   const fast = { storageClassName: 'fast', updatePolicy: 'Replace' } as const;
-  const first = `${nameOf('b')} Outdated: its volume has StorageClass standard, and the spec asks for StorageClass fast`;
-  const last = `${nameOf('a')} Outdated: its volume has StorageClass standard, and the spec asks for StorageClass fast`;
+  const first = `${nameOf('b')} Outdated`;
+  const last = `${nameOf('a')} Outdated`;
   const onFast = (...shorts: readonly string[]) =>
     members(
       ...['a', 'b', 'c'].map((short) => onVolume(short, ...(shorts.includes(short) ? [sized('8Gi', 'fast')] : []))),
@@ -210,14 +209,12 @@ describe('replaced by a member on another volume is', () => {
     [
       'a member whose StorageClass does not allow growth',
       observed(wants('16Gi', { updatePolicy: 'Replace' }), classesAre({ standard: false }), three()),
-      [`${nameOf('b')} Outdated: its volume must grow from 8Gi to 16Gi, but StorageClass standard does not allow that`],
+      [`${nameOf('b')} Outdated`],
     ],
     [
       'a member whose StorageClass the operator cannot read',
       observed(wants('16Gi', { updatePolicy: 'Replace' }), three()),
-      [
-        `${nameOf('b')} Outdated: its volume must grow from 8Gi to 16Gi, but the operator is not allowed to read its StorageClass`,
-      ],
+      [`${nameOf('b')} Outdated`],
     ],
     [
       'no member whose StorageClass allows growth',
@@ -236,17 +233,17 @@ describe('replaced by a member on another volume is', () => {
         ),
         since(`growing ${nameOf('b')}`, 600_000),
       ),
-      [`${nameOf('b')} Outdated: its volume must grow from 8Gi to 16Gi, but has not grown for ten minutes: busy`],
+      [`${nameOf('b')} Outdated`],
     ],
     [
       'a member on a node without the label in the spec',
       observed(inZone('z1'), replacing, nodeIs('a', labelled('z2')), nodeIs('b', labelled('z1')), onFast()),
-      [`${nameOf('a')} Outdated: its node node-a lacks the label zone=z1 of pod.nodeSelector`],
+      [`${nameOf('a')} Outdated`],
     ],
     [
       'a member on a node that the affinity does not allow',
       observed(nodes('In', 'node-b', 'node-c'), replacing, nodeIs('a'), nodeIs('b'), onFast()),
-      [`${nameOf('a')} Outdated: its node node-a does not match pod.affinity.nodeAffinity`],
+      [`${nameOf('a')} Outdated`],
     ],
     [
       'no member on a node that the affinity allows',
@@ -282,10 +279,11 @@ describe('replaced by a member on another volume is', () => {
     [
       'the only voter if the kubelet has not grown the file system',
       observed(given, wants('16Gi'), only(pending, madeForGiven), since(`file system ${nameOf('a')}`, 180_000)),
-      [`${nameOf('a')} Outdated: it runs an earlier spec, and the only voter cannot restart without an outage`],
+      [`${nameOf('a')} Outdated`],
     ],
   ])('%s', (_, o, expected) => {
     expect(fates(o)).toEqual(expected);
+    if (expected.length > 0) expect(whyTheyLeave(o)).toMatchSnapshot();
   });
 });
 
@@ -308,8 +306,8 @@ describe('the status', () => {
     expect(upToDate(o)).toMatchObject({
       status: 'False',
       reason: 'EarlierVolume',
-      message: `The volumes of ${nameOf('a')} and ${nameOf('c')} differ from the spec.`,
     });
+    expect(membersIn(upToDate(o))).toEqual([nameOf('a'), nameOf('c')]);
   });
 
   test('is UpToDate when all volumes are as in the spec', () => {

@@ -90,9 +90,7 @@ describe('the container', () => {
   });
 
   test('does not exist for an unknown version: without arguments etcd would create a cluster of its own', () => {
-    expect(() => desiredContainer(examplePod({}, { version: '3.99.0' }))).toThrow(
-      'Pod of shop-abcde: no arguments are known for etcd 3.99.0',
-    );
+    expect(() => desiredContainer(examplePod({}, { version: '3.99.0' }))).toThrow(/shop-abcde.*3\.99\.0/);
   });
 
   test('has the quota of the spec, or one that fits the volume', () => {

@@ -87,24 +87,11 @@ describe('the forecast comes true', () => {
 });
 
 describe('the text', () => {
-  test.each<[string, SpecChanges, object, string]>([
+  test.each<[string, SpecChanges, object]>([
     [
       'an upgrade over two minor versions, with larger volumes',
       { version: '3.5.35' },
       { version: '3.7.3', storage: { size: '16Gi' } },
-      `prod/shop: this edit changes
-  spec.version       3.5.35  ->  3.7.3
-  spec.storage.size  8Gi     ->  16Gi
-
-What follows
-  3 volumes grow while the members run, if the StorageClass allows this.
-  3 members restart, one at a time, the leader last: shop-bbbbn, shop-bbbbp and shop-bbbbq.
-  A member restarts up to 2 times.
-
-What the operator does first
-  Act PullingImages
-  The operator pulls and checks the new images on the nodes of shop-bbbbn, shop-bbbbp and shop-bbbbq.
-`,
     ],
     [
       'a change that waits for a window',
@@ -113,68 +100,13 @@ What the operator does first
         resources: { requests: { cpu: '1' } },
         maintenance: { windows: [{ schedule: '0 2 * * 6', duration: '4h' }] },
       },
-      `prod/shop: this edit changes
-  spec.resources.requests.cpu  100m    ->  1
-  spec.maintenance.windows     (none)  ->  [{"schedule":"0 2 * * 6","duration":"4h"…
-
-What follows
-  3 members restart, one at a time, the leader last: shop-bbbbn, shop-bbbbp and shop-bbbbq.
-
-What the operator does first
-  Wait WaitingForWindow
-  shop-bbbbn, shop-bbbbp and shop-bbbbq still run the old spec. No member restarts outside maintenance windows.
-  The next maintenance window opens at 2026-01-03T02:00:00Z.
-  Until 2026-01-03T02:00:00Z (2999 min 44 s after this look).
-`,
     ],
-    [
-      'fewer members',
-      { size: 5 },
-      { size: 3 },
-      `prod/shop: this edit changes
-  spec.size  5  ->  3
-
-What follows
-  2 members leave: shop-bbbbn and shop-bbbbp.
-  No member restarts.
-
-What the operator does first
-  Act RemovingVoter
-  The operator removes shop-bbbbn, because the wanted size is 3. 4 voters remain.
-`,
-    ],
-    [
-      'the only member',
-      { size: 1 },
-      { resources: { requests: { cpu: '1' } } },
-      `prod/shop: this edit changes
-  spec.resources.requests.cpu  100m  ->  1
-
-What follows
-  1 new member replaces shop-bbbbn.
-
-What the operator does first
-  Act CreatingMembers
-  The operator creates shop-bbbfg to replace shop-bbbbn.
-  Also: WaitingForReplacement: shop-bbbbn must be replaced, because it runs an earlier spec, and the only voter cannot restart without an outage.
-`,
-    ],
-    [
-      'an invalid spec',
-      {},
-      { size: 4 },
-      `prod/shop: this edit changes
-  spec.size  3  ->  4
-
-What the operator does first
-  Stalled InvalidSpec
-  The spec is invalid. The operator keeps the members running and repairs them, but applies no change of the spec.
-  size must be 0 (hibernated), 1, 3, 5, 7 or 9: 4 members can lose 1, the same as 3.
-`,
-    ],
-    ['no change', {}, {}, 'prod/shop: this edit changes nothing in the spec.\n'],
-  ])('%s', async (_, spec, changes, text) => {
+    ['fewer members', { size: 5 }, { size: 3 }],
+    ['the only member', { size: 1 }, { resources: { requests: { cpu: '1' } } }],
+    ['an invalid spec', {}, { size: 4 }],
+    ['no change', {}, {}],
+  ])('%s', async (_, spec, changes) => {
     const { observed, cluster } = await edited(spec, changes);
-    expect(explainEdit(dumpOf(observed), cluster)).toBe(text);
+    expect(explainEdit(dumpOf(observed), cluster)).toMatchSnapshot();
   });
 });

@@ -136,31 +136,18 @@ function gaveTraffic(service: Service): Service {
 
 describe('the steps', () => {
   test('say what each step writes', () => {
-    expect(section(explained(observed(withSpec({ size: 5 }))), 'Steps')).toEqual([
-      '1.  CreateClaim   shop-vvvvv  creates the PVC: 8Gi of the default class',
-      '2.  ApplyService  shop-vvvvv  creates the Service shop-vvvvv',
-      expect.stringMatching(
-        /^3\. {2}CreatePod {5}shop-vvvvv {2}creates the Pod: .*:v3\.6\.16, learner; etcd starts when ConfigMap/,
-      ),
-      expect.stringMatching(/^4\. {2}CreateClaim {3}shop-wwwww/),
-      expect.stringMatching(/^5\. {2}ApplyService {2}shop-wwwww/),
-      expect.stringMatching(/^6\. {2}CreatePod {5}shop-wwwww/),
-    ]);
+    expect(section(explained(observed(withSpec({ size: 5 }))), 'Steps')).toMatchSnapshot();
   });
 
   test('say what the spec no longer sets on a PVC', () => {
     const gave = claim({ labels: { team: 'x' }, annotations: { 'etcdoperator.dev/given': 'labels:team' } });
     const o = observed(members(member('a', voter(), gave), member('b', voter()), member('c', voter())));
-    expect(section(explained(o), 'Steps')).toEqual([
-      '1.  ApplyMetadata  shop-aaaaa  sets on the PVC with UID claim-a; removes what the spec no longer sets: team',
-    ]);
+    expect(section(explained(o), 'Steps')).toMatchSnapshot();
   });
 
   test('say what the spec no longer sets on a Service', () => {
     const o = observed((all) => ({ ...all, services: all.services.map(gaveTraffic) }));
-    expect(section(explained(o), 'Steps')).toEqual([
-      '1.  ApplyService  shop-client  updates the Service shop-client; removes what the spec no longer sets: externalTrafficPolicy',
-    ]);
+    expect(section(explained(o), 'Steps')).toMatchSnapshot();
   });
 
   test('have no section if the plan has none', () => {
@@ -225,16 +212,7 @@ describe('the members', () => {
 
   test('are a table, with the problems of each member below its row', () => {
     const lines = section(explained(observed(oneDown, downFor(400_000))), 'Members');
-    expect(lines).toEqual([
-      'name        id  role   leader  healthy  pod                            pvc    ticket  notes',
-      'shop-aaaaa  a1  voter  leads   yes      running, in quorum, on node-a  Bound  voided  place, identity, started, 3.6.16',
-      '    connected to: a1, c1',
-      'shop-bbbbb  b1  voter  -       no       exited, on node-b              Bound  voided  place, identity, started, 3.6.16',
-      '    trouble: etcd ended with code 1 (Error)',
-      expect.stringMatching(/^ {4}leaves the cluster: Dead, it has been down for longer than 5m/),
-      'shop-ccccc  c1  voter  -       yes      running, in quorum, on node-c  Bound  voided  place, identity, started, 3.6.16',
-      '    connected to: a1, c1',
-    ]);
+    expect(lines).toMatchSnapshot();
   });
 
   test('of a new cluster are `none`', () => {

@@ -45,15 +45,10 @@ describe('a restart of three', () => {
     const [operator, operations] = [new Operator(ground), new Operations(ground)];
     const told = new Set<string>();
     await untilTrue(ground, both(operator, operations), async () => {
-      told.add(((await operationOf(ground, 'now'))?.status?.message ?? '').slice(0, 25));
+      told.add(/\d of \d/.exec((await operationOf(ground, 'now'))?.status?.message ?? '')?.[0] ?? '');
       return isOver(ground, 'now')();
     });
-    expect([...told]).toEqual([
-      '0 of 3 members restarted.',
-      '1 of 3 members restarted.',
-      '2 of 3 members restarted.',
-      '3 of 3 members restarted.',
-    ]);
+    expect([...told]).toEqual(['0 of 3', '1 of 3', '2 of 3', '3 of 3']);
     await expectWhole(ground, 3);
     expect(await identityOf(ground)).toMatchObject({ clusterID, claims });
     expect([await renewed(ground, before), operator.errors, operations.errors]).toEqual([3, [], []]);
@@ -133,7 +128,7 @@ describe('a restart of the only member', () => {
     await expectWhole(ground, 1);
     expect([await renewed(ground, before), operator.errors]).toEqual([1, []]);
     expect((await ground.cluster()).status?.members?.map(({ name }) => name)).not.toEqual(members);
-    expect((await operationOf(ground, 'now'))?.status?.message).toBe('1 of 1 members restarted.');
+    expect((await operationOf(ground, 'now'))?.status?.message).toContain('1 of 1');
   });
 
   test('continues after an operator has stopped at any write', async () => {
@@ -191,7 +186,7 @@ describe('a restart', () => {
     const operation = await operationOf(ground, 'now');
     expect(conditionsOf(operation)).toBe('Ready=False Reconciling=True Stalled=False Complete=False');
     expect([operation?.status?.message, operations.nextMs, await renewed(ground, before)]).toEqual([
-      expect.stringMatching(/^0 of 3 members restarted[.] EtcdOperation now asks for a restart of .*02:00:00Z[.]$/),
+      expect.stringMatching(/0 of 3.*02:00:00Z/),
       5_000,
       0,
     ]);
@@ -231,7 +226,7 @@ describe('a restart', () => {
     await untilTrue(ground, controllers, () => isSettled(ground, 'Hibernated'));
     await ask(ground, 'now');
     await looks(ground, controllers, 3);
-    expect((await operationOf(ground, 'now'))?.status?.message).toContain('has size 0');
+    expect((await operationOf(ground, 'now'))?.status?.message).toContain('spec.size');
     await edit(ground, { size: 3 });
     await untilTrue(ground, controllers, isOver(ground, 'now'));
     await expectWhole(ground, 3);

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { EtcdCluster, EtcdClusterStatus, PlanStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationSpec, EtcdOperationStatus } from '../../../src/crd/etcdoperation.ts';
 import { planOperation } from '../../../src/controllers/operation/plan.ts';
-import { restartSpec } from '../../support/operations.ts';
+import { expectProgress, restartSpec } from '../../support/operations.ts';
 import { exampleSpec } from '../desired/example.ts';
 
 const now = Date.parse('2026-01-01T00:01:00Z');
@@ -31,62 +31,35 @@ const clusterWith = ({ status, size = 3, deleting }: Given): EtcdCluster => ({
 
 describe('an operation on members that run', () => {
   const begun = { observedGeneration: 1, startTime: '2026-01-01T00:00:30Z' };
-  const progress = (spec: Partial<EtcdOperationSpec>, what: Given, status?: EtcdOperationStatus): string => {
+  const progress = (spec: Partial<EtcdOperationSpec>, what: Given, status?: EtcdOperationStatus) => {
     const metadata = { namespace: 'prod', name: 'now', creationTimestamp: '2026-01-01T00:00:00Z' };
     const operation = { metadata, spec: restartSpec(spec), ...(status === undefined ? {} : { status }) };
-    const found = planOperation({ now, pods: {}, operation, cluster: clusterWith(what) });
-    return 'reason' in found ? `${found.kind} ${found.reason}: ${found.message}` : found.kind;
+    return planOperation({ now, pods: {}, operation, cluster: clusterWith(what) });
   };
   const [defragment, move] = [{ type: 'Defragment' }, { type: 'MoveLeader', member: 'b' }] as const;
   const done = '2026-01-01T00:00:10Z';
   const defragmented = voters('a', 'b', 'c').map((m) => ({ ...m, defragmentedTime: done }));
   const oneDown = voters('a', 'b', 'c').map((m) => ({ ...m, healthy: m.name !== 'b' }));
-  const nothing = 'The operator has changed nothing:';
 
   test.each<[string, Partial<EtcdOperationSpec>, Given, string]>([
-    ['a cluster at size 0', defragment, { size: 0 }, `ClusterHibernated: ${nothing} the cluster has size 0.`],
-    [
-      'a cluster that is being deleted',
-      move,
-      { deleting: true },
-      `ClusterDeleting: ${nothing} the cluster is being deleted.`,
-    ],
-    [
-      'a paused cluster',
-      defragment,
-      { status: { phase: 'Paused' } },
-      `ClusterPaused: ${nothing} the cluster is paused.`,
-    ],
-    [
-      'a member that is down',
-      move,
-      { status: { members: oneDown, readyMembers: 2 } },
-      `MemberNotHealthy: ${nothing} b is not a healthy voter.`,
-    ],
-    [
-      'a member that does not exist',
-      { ...defragment, member: 'x' },
-      {},
-      `MemberNotHealthy: ${nothing} x is not a healthy voter.`,
-    ],
-    [
-      'a cluster without quorum',
-      defragment,
-      { status: { readyMembers: 1 } },
-      `QuorumLost: ${nothing} only 1 of 3 members are healthy.`,
-    ],
+    ['a cluster at size 0', defragment, { size: 0 }, 'ClusterHibernated'],
+    ['a cluster that is being deleted', move, { deleting: true }, 'ClusterDeleting'],
+    ['a paused cluster', defragment, { status: { phase: 'Paused' } }, 'ClusterPaused'],
+    ['a member that is down', move, { status: { members: oneDown, readyMembers: 2 } }, 'MemberNotHealthy'],
+    ['a member that does not exist', { ...defragment, member: 'x' }, {}, 'MemberNotHealthy'],
+    ['a cluster without quorum', defragment, { status: { readyMembers: 1 } }, 'QuorumLost'],
   ])('is refused at the first look, for good: %s', (_, spec, what, says) => {
-    expect(progress(spec, what)).toBe(`refused ${says}`);
-    expect(progress(spec, what, begun)).not.toContain(says);
+    expectProgress(progress(spec, what), `refused ${says}`);
+    expect(progress(spec, what, begun)).not.toMatchObject({ reason: says });
   });
 
   test.each<[string, Partial<EtcdOperationSpec>, Given, string]>([
-    ['a defragmentation begins', defragment, {}, 'inProgress Defragmenting: 0 of 3 members defragmented.'],
+    ['a defragmentation begins', defragment, {}, 'inProgress Defragmenting'],
     [
       'a defragmentation is complete when each PVC has the note',
       defragment,
       { status: { members: defragmented } },
-      'succeeded Succeeded: 3 of 3 members defragmented.',
+      'succeeded Succeeded',
     ],
     [
       'a defragmentation is not complete while a member is silent',
@@ -94,39 +67,32 @@ describe('an operation on members that run', () => {
       {
         status: { members: defragmented.with(1, { name: 'b', role: 'voter', healthy: false, defragmentedTime: done }) },
       },
-      'inProgress Defragmenting: 2 of 3 members defragmented.',
+      'inProgress Defragmenting',
     ],
     [
       'a defragmentation of one member',
       { ...defragment, member: 'b' },
       { status: { members: defragmented.slice(1, 2) } },
-      'succeeded Succeeded: 1 of 1 members defragmented.',
+      'succeeded Succeeded',
     ],
     [
       'the cure of a full database is complete when etcd accepts writes',
       { ...defragment, compact: true },
       { status: { members: defragmented, alarms: ['NOSPACE (a)'], plan: told('FreeingSpace', 'One waits.') } },
-      'inProgress FreeingSpace: 3 of 3 members defragmented. One waits.',
+      'inProgress FreeingSpace',
     ],
-    [
-      'a member that has left meanwhile',
-      { ...defragment, member: 'x' },
-      {},
-      `refused MemberLeft: ${nothing} x is no longer a voter.`,
-    ],
-    ['a move of leadership', move, {}, 'inProgress MovingLeader: b is not the leader yet.'],
+    ['a member that has left meanwhile', { ...defragment, member: 'x' }, {}, 'refused MemberLeft'],
+    ['a move of leadership', move, {}, 'inProgress MovingLeader'],
     [
       'a move of leadership is complete',
       move,
       { status: { members: [...voters('a'), { name: 'b', role: 'voter', healthy: true, leader: true }] } },
-      'succeeded Succeeded: b is the leader.',
+      'succeeded Succeeded',
     ],
-  ])('%s', (_, spec, what, says) => expect(progress(spec, what, begun)).toBe(says));
+  ])('%s', (_, spec, what, says) => expectProgress(progress(spec, what, begun), says));
 
   test('leadership never moves as a late surprise', () => {
     const minute = { observedGeneration: 1, startTime: '2026-01-01T00:00:00Z' };
-    expect(progress(move, {}, minute)).toBe(
-      `refused NotMoved: ${nothing} b could not take over within a minute, because not all members were healthy.`,
-    );
+    expectProgress(progress(move, {}, minute), 'refused NotMoved');
   });
 });

@@ -7,7 +7,7 @@ import { planOperation } from '../../../src/controllers/operation/plan.ts';
 import { reportOperation } from '../../../src/controllers/operation/report.ts';
 import { fromSnapshot } from '../../support/from-snapshot.ts';
 import { firstMembers } from '../../support/observed.ts';
-import { restartSpec } from '../../support/operations.ts';
+import { expectProgress, restartSpec } from '../../support/operations.ts';
 import { exampleSpec } from '../desired/example.ts';
 
 const asked = Date.parse('2026-01-01T00:00:00Z');
@@ -55,34 +55,32 @@ const young = { a: pod(1000), b: pod(1000), c: pod(1000) };
 
 describe('a restore', () => {
   const spec = restartSpec({ type: 'Restore', clusterID: 'cafe', restore: fromSnapshot });
-  const progress = (status: Partial<EtcdClusterStatus>, size = 3): string => {
+  const progress = (status: Partial<EtcdClusterStatus>, size = 3) => {
     const o = given({ status, size });
-    const found = planOperation({ ...o, operation: { ...o.operation, spec } });
-    return 'reason' in found ? `${found.kind} ${found.reason}: ${found.message}` : found.kind;
+    return planOperation({ ...o, operation: { ...o.operation, spec } });
   };
-  const kept = 'The old members stay until the data of the snapshot is complete.';
   const recoveries = [{ clusterID: 'cafe', operation: 'now', time: '2026-01-01T00:00:00Z' }];
   const done = recoveries.map((each) => ({ ...each, newClusterID: 'beef' }));
 
   test.each<[string, Partial<EtcdClusterStatus>, string]>([
-    ['that has just begun', { clusterID: 'cafe' }, `inProgress RestoringSnapshot: ${kept}`],
+    ['that has just begun', { clusterID: 'cafe' }, 'inProgress RestoringSnapshot'],
     [
       'of a cluster that has lost its quorum says how far it is',
       {
         clusterID: 'cafe',
         plan: { ...told('QuorumLost', 'No.', 'Stalled'), also: [{ reason: 'RestoringSnapshot', message: 'Copying.' }] },
       },
-      `inProgress RestoringSnapshot: ${kept} Copying.`,
+      'inProgress RestoringSnapshot',
     ],
     [
       'that needs a person',
       { clusterID: 'cafe', plan: { ...told('StoreRefused', 'No key.', 'Stalled'), action: 'Add it.' } },
-      `stalled StoreRefused: ${kept} No key. Add it.`,
+      'stalled StoreRefused',
     ],
     [
       'of a paused cluster',
       { clusterID: 'cafe', plan: { ...told('Paused', 'The cluster is paused.'), action: 'Set it.' } },
-      `inProgress Paused: ${kept} The cluster is paused. Set it.`,
+      'inProgress Paused',
     ],
     [
       'that waits for another one has its own words',
@@ -91,74 +89,58 @@ describe('a restore', () => {
         restore: { operation: 'typo', bootstrap: { ...firstMembers, size: 1, members: ['d'] } },
         plan: told('SnapshotNotFound', 'EtcdSnapshot frist does not exist.', 'Stalled'),
       },
-      'inProgress RestoringSnapshot: EtcdOperation typo restores its snapshot now, and this operation then changes nothing. To use this operation instead, delete typo.',
+      'inProgress RestoringSnapshot',
     ],
-    [
-      'for another etcd cluster',
-      { clusterID: 'beef' },
-      'refused OtherCluster: The operator has changed nothing: the cluster ID is beef, and not cafe.',
-    ],
+    ['for another etcd cluster', { clusterID: 'beef' }, 'refused OtherCluster'],
     [
       'that another operation was faster with',
       { clusterID: 'beef', recoveries: [{ clusterID: 'cafe', operation: 'other', time: '2026-01-01T00:00:00Z' }] },
-      'refused OtherCluster: The operator has changed nothing: another operation has already replaced the etcd cluster cafe.',
+      'refused OtherCluster',
     ],
     [
       'while the restored member starts',
       { recoveries, plan: told('ReplacingData', 'Ending.') },
-      'inProgress ReplacingData: The data of the snapshot replaces the old data. Ending.',
+      'inProgress ReplacingData',
     ],
     [
       'that another one has replaced since then',
       { clusterID: 'feed', recoveries: done, plan: told('ReplacingData', 'Ending.') },
-      'succeeded Succeeded: The cluster had the data of the snapshot, and the cluster ID beef. Another operation has replaced it since then.',
+      'succeeded Succeeded',
     ],
     [
       'that is complete, also if the operation is created again',
       { clusterID: 'beef', recoveries: done, plan: told('Settled', 'All is well.', 'Settled') },
-      'succeeded Succeeded: The cluster has the data of the snapshot, and the cluster ID beef. The PVCs of the old members stay.',
+      'succeeded Succeeded',
     ],
   ])('%s', (_, status, says) => {
-    expect(progress(status)).toBe(says);
+    expectProgress(progress(status), says);
   });
 });
 
 describe('a restart', () => {
   test.each<[string, Given, string]>([
-    [
-      'is complete when each Pod is younger than the operation, and ready',
-      { pods: young },
-      'succeeded Succeeded: 3 of 3 members restarted.',
-    ],
-    [
-      'is not complete while a Pod is from the same second',
-      { pods: { ...young, b: pod(0) } },
-      'inProgress Restarting: 2 of 3 members restarted.',
-    ],
+    ['is complete when each Pod is younger than the operation, and ready', { pods: young }, 'succeeded Succeeded'],
+    ['is not complete while a Pod is from the same second', { pods: { ...young, b: pod(0) } }, 'inProgress Restarting'],
     [
       'is not complete while a Pod is not ready',
       { pods: { ...young, b: pod(1000, { ready: false }) } },
-      'inProgress Restarting: 3 of 3 members restarted.',
+      'inProgress Restarting',
     ],
     [
       'is not complete while a Pod is being deleted',
       { pods: { ...young, b: pod(1000, { deleting: true }) } },
-      'inProgress Restarting: 2 of 3 members restarted.',
+      'inProgress Restarting',
     ],
-    [
-      'is not complete while a Pod is missing',
-      { pods: { a: pod(1000), b: pod(1000) } },
-      'inProgress Restarting: 2 of 3 members restarted.',
-    ],
+    ['is not complete while a Pod is missing', { pods: { a: pod(1000), b: pod(1000) } }, 'inProgress Restarting'],
     [
       'is not complete while the status does not have all voters',
       { pods: young, status: { size: 4 } },
-      'inProgress Restarting: 3 of 3 members restarted.',
+      'inProgress Restarting',
     ],
     [
       'does not need the restart of a learner',
       { pods: young, status: { members: [...voters('a', 'b', 'c'), { name: 'd', role: 'learner', healthy: true }] } },
-      'succeeded Succeeded: 3 of 3 members restarted.',
+      'succeeded Succeeded',
     ],
     [
       'says what the cluster waits for, and what happens next',
@@ -166,39 +148,26 @@ describe('a restart', () => {
         pods: { a: pod(1000) },
         status: { plan: { ...told('WaitingForVoters', 'b is down.'), next: 'The restart then continues.' } },
       },
-      'inProgress WaitingForVoters: 1 of 3 members restarted. b is down. The restart then continues.',
+      'inProgress WaitingForVoters',
     ],
     [
       'needs a person if the cluster needs one, and says what to do',
       { status: { plan: { ...told('QuorumLost', 'Two are down.', 'Stalled'), action: 'Repair one.' } } },
-      'stalled QuorumLost: 0 of 3 members restarted. Two are down. Repair one.',
+      'stalled QuorumLost',
     ],
     [
       'waits for the first members of a cluster',
       { status: { members: [], size: 0, plan: told('Bootstrapping', 'Writing names.', 'Act') } },
-      'inProgress Bootstrapping: EtcdCluster shop has no members yet. Writing names.',
+      'inProgress Bootstrapping',
     ],
-    [
-      'waits while the cluster is hibernated',
-      { size: 0, pods: young },
-      'inProgress ClusterHibernated: EtcdCluster shop has size 0. Members get new Pods when you set spec.size.',
-    ],
-    [
-      'waits while the cluster is being deleted',
-      { deleting: true, pods: young },
-      'inProgress ClusterDeleting: EtcdCluster shop is being deleted.',
-    ],
+    ['waits while the cluster is hibernated', { size: 0, pods: young }, 'inProgress ClusterHibernated'],
+    ['waits while the cluster is being deleted', { deleting: true, pods: young }, 'inProgress ClusterDeleting'],
   ])('%s', (_, what, says) => {
-    const decided = planOperation(given(what));
-    expect('reason' in decided ? `${decided.kind} ${decided.reason}: ${decided.message}` : decided.kind).toBe(says);
+    expectProgress(planOperation(given(what)), says);
   });
 
   test('without a cluster needs a person', () => {
-    expect(planOperation(bare())).toEqual({
-      kind: 'stalled',
-      reason: 'ClusterNotFound',
-      message: 'Namespace prod has no EtcdCluster shop. Create the cluster, or delete this operation.',
-    });
+    expectProgress(planOperation(bare()), 'stalled ClusterNotFound');
   });
 });
 

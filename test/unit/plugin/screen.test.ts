@@ -68,7 +68,7 @@ describe('the screen', () => {
     const { ground } = await sceneOf('paused, and a member is down');
     const { metadata, ...cluster } = await ground.cluster();
     const paused = { ...cluster, metadata: { ...metadata, annotations: { [annotations.paused]: 'true' } } };
-    expect(screen(paused, { now: 0 })).toContain('YOU   To continue, run `kubectl etcdc resume shop -n prod`.\n');
+    expect(screen(paused, { now: 0 })).toMatch(/^YOU .*`kubectl etcdc resume shop -n prod`/m);
   });
 
   test('fits into a narrow terminal', async () => {

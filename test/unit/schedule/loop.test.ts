@@ -158,7 +158,8 @@ test('snapshots of a deleted cluster with the same name are not snapshots of thi
   const { ground, schedules } = await begun();
   await ground.passes(schedules, '2026-01-02T03:00:00Z', { ...complete, clusterID: 'earlier' });
   const { lastSnapshot, conditions } = (await ground.schedule()).status ?? {};
-  expect([lastSnapshot, conditions?.[0]?.message]).toEqual([undefined, expect.stringMatching(/no good snapshot yet/)]);
+  expect(lastSnapshot).toBeUndefined();
+  expect(conditions?.[0]?.message).toMatchSnapshot();
   await ground.passes(schedules, '2026-01-03T03:00:00Z', { ...complete, clusterID });
   expect((await ground.schedule()).status?.lastSnapshot).toBe('nightly-20260103-0200');
 });

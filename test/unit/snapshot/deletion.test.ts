@@ -108,7 +108,7 @@ describe('of a snapshot that is not complete', () => {
   test('the deletion does not wait for a store that never had any data', async () => {
     await afterRefusal('StoreRefused');
     expect(await ground.snapshot('third')).toBeUndefined();
-    expect(told()).toContain('The store possibly has a part of the data');
+    expect(told()).toMatchSnapshot();
   });
 
   test('the deletion waits a minute for a store that does not answer', async () => {
@@ -129,29 +129,18 @@ describe('the data stays', () => {
     await ground.others.delete(kind, { name }, metadata?.uid ?? '');
   }
 
-  test.each<[string, string, () => Promise<unknown> | undefined]>([
-    [
-      'while the namespace is being deleted',
-      'the whole namespace is being deleted',
-      () => end(namespaces, at.namespace),
-    ],
-    [
-      'while the CRD is being deleted',
-      'the CRD of snapshots is being deleted',
-      () => end(definitions, 'etcdsnapshots.etcdoperator.dev'),
-    ],
-    ['of the newest good snapshot', 'this is the newest good snapshot of its cluster', () => deleteSnapshot('second')],
-    [
-      'if the operator cannot know better',
-      'the operator is not allowed to read whether the namespace or the CRD is being deleted',
-      async () => ground.kube.forbid('get', 'Namespace'),
-    ],
-  ])('%s', async (_, why, prepare) => {
+  test.each<[string, () => Promise<unknown> | undefined]>([
+    ['while the namespace is being deleted', () => end(namespaces, at.namespace)],
+    ['while the CRD is being deleted', () => end(definitions, 'etcdsnapshots.etcdoperator.dev')],
+    ['of the newest good snapshot', () => deleteSnapshot('second')],
+    ['if the operator cannot know better', async () => ground.kube.forbid('get', 'Namespace')],
+  ])('%s', async (_, prepare) => {
     await prepare();
     await deleteSnapshot();
     await operator.pass();
     expect([await ground.snapshot(), await ground.agents()]).toEqual([undefined, []]);
-    expect(told()).toBe(`KeepingData: The data stays in the store: ${why}.`);
+    expect(operator.events.at(-1)?.reason).toBe('KeepingData');
+    expect(told()).toMatchSnapshot();
   });
 
   test('with the policy Retain, and then there is no finalizer', async () => {
@@ -166,7 +155,7 @@ describe('the data stays', () => {
     await ground.others.patch(etcdSnapshots, { ...at, name: 'second' }, corrupt, 'status');
     await deleteSnapshot();
     await operator.pass();
-    expect(told()).toContain('newest good snapshot');
+    expect(told()).toMatch(/^KeepingData.*newest/);
   });
 
   test('of the newest snapshot of an earlier cluster with the same name', async () => {
@@ -174,6 +163,6 @@ describe('the data stays', () => {
     await ground.others.patch(etcdSnapshots, { ...at, name: 'second' }, other, 'status');
     await deleteSnapshot();
     await operator.pass();
-    expect(told()).toContain('newest good snapshot');
+    expect(told()).toMatch(/^KeepingData.*newest/);
   });
 });

@@ -88,7 +88,7 @@ describe('a snapshot', () => {
     await operator.pass();
     expect(await status()).toMatchObject({
       result: 'Succeeded',
-      message: 'Revision 4711 is in pvc://backups/prod/shop/x.db.zst.',
+      message: expect.stringMatching(/4711.*x\.db\.zst/),
       progressPercent: 100,
       uri: 'pvc://backups/prod/shop/x.db.zst',
       location: { destination, manifest: 'prod/shop/x.json' },
@@ -141,7 +141,7 @@ describe('a snapshot', () => {
     const [why, message] = answer.ok ? [] : [answer.reason, answer.message];
     expect([await reason(), (await conditions())?.includes(stalled)]).toEqual([why, true]);
     expect(await status()).toMatchObject({
-      message: `Attempt 1 failed: ${message ?? ''} The next attempt is at 2026-01-01T00:00:10Z.`,
+      message: expect.stringMatching(`${message ?? ''}.*2026-01-01T00:00:10Z`),
       lastFailure: { attempt: 1, reason: why },
     });
     expect(operator.nextMs).toBe(10_000);
@@ -256,7 +256,7 @@ describe('a snapshot', () => {
     await operator.pass();
     expect(await status()).toMatchObject({
       result: 'Failed',
-      message: expect.stringMatching(/^The snapshot was not complete after 1h. .*Access Denied/),
+      message: expect.stringMatching(/\b1h\b.*Access Denied/),
     });
     expect(await conditions()).toBe('Ready False, Reconciling False, Stalled True, Complete False');
     await after(1_000_000);

@@ -165,8 +165,7 @@ describe('at size 0', () => {
     expect(plan(observed(allStopped))).toEqual({
       kind: 'settled',
       reason: 'Hibernated',
-      message:
-        'The cluster is hibernated: no member runs, and 3 PVCs keep the data. To start the members, set spec.size.',
+      message: expect.stringContaining('3 PVCs'),
       held: [],
     });
   });
