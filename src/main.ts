@@ -57,7 +57,7 @@ async function main(): Promise<void> {
     clock: monotonicClock,
     folder: crdFolder(),
     say: crdsTo(log),
-    onLook: metrics.outdatedCRDs,
+    onObservation: metrics.outdatedCRDs,
   });
   let running: Running | undefined;
   const current = (): Running | undefined => running;

@@ -39,7 +39,7 @@ export interface LoopOptions {
   /** What a key names, in logs and metrics. */
   readonly subject: 'cluster' | 'operation' | 'snapshot' | 'schedule' | 'certificates';
   readonly watches: readonly Watched[];
-  /** A watched object changed. Calls `ring` for each object that needs a pass. */
+  /** A watched object changed. Calls `enqueue` for each object that needs a pass. */
   readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
   /** A watch broke and is open again: changes were possibly missed. */
   readonly onGap?: () => void;
@@ -53,7 +53,7 @@ export interface LoopOptions {
 }
 
 export interface Loop extends Controller {
-  readonly ring: (key: string) => void;
+  readonly enqueue: (key: string) => void;
   /** Asks for a pass in this many milliseconds. */
   readonly later: (key: string, ms: number) => void;
   /** Whether silence can be trusted: every watch is open and was heard lately. */
@@ -111,7 +111,7 @@ export function startLoop({ kube, worksIn, events, log, metrics }: ControllerOpt
   });
   const watching = watcher.run(stopping.signal);
   return {
-    ring: (key) => queue.enqueue(key),
+    enqueue: (key) => queue.enqueue(key),
     later: (key, ms) => queue.later(key, ms),
     isWatching: () => watcher.alive(),
     stuck() {

@@ -82,7 +82,7 @@ export function startController<K extends Subject, O extends Record<K, WithCondi
     ]),
     onChange(changed, object) {
       const key = changed === kind ? keyOf(object) : keyInLabel(related, changed, object);
-      if (key !== undefined) loop.ring(key);
+      if (key !== undefined) loop.enqueue(key);
     },
     pass: (key) => runPass(controller, ports, key),
   });

@@ -161,7 +161,7 @@ export interface Etcd {
   cancelDowngrade(at: Endpoint): Promise<void>;
   /** Adds entries to the raft log that change no key and no revision. Stops after two seconds, possibly with fewer entries. */
   writeEntries(at: Endpoint, entries: number): Promise<void>;
-  /** The entries that exist of these users and roles. etcd writes each of these reads to its log, so they are not for every look. */
+  /** The entries that exist of these users and roles. etcd writes each of these reads to its log, so they are not for every observation. */
   authentication(at: Endpoint, names: AuthNames): Promise<readonly AuthEntry[]>;
   /** Adds the entry, or removes it. A new user gets a random password. A permission replaces another one for the same keys. */
   changeAuthentication(at: Endpoint, entry: AuthEntry, isWanted: boolean): Promise<void>;

@@ -143,7 +143,7 @@ export function clusterGauges(registers: Registry[]) {
   return {
     /** Sets the gauges of one cluster (`namespace/name`). Without a status: removes them. */
     set: (key: string, status: EtcdClusterStatus | undefined): void => {
-      // Most looks find nothing new.
+      // Most passes find nothing new.
       if (same(status, shown.get(key))) return;
       if (status === undefined) shown.delete(key);
       else shown.set(key, status);

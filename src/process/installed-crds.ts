@@ -16,7 +16,7 @@ export interface Options {
   readonly folder?: string | undefined;
   readonly say: (level: 'info' | 'warn', why: string) => void;
   /** Called with the number of CRDs that are missing or older. */
-  readonly onLook: (lacking: number) => void;
+  readonly onObservation: (lacking: number) => void;
 }
 
 export class InstalledCRDs {
@@ -46,10 +46,10 @@ export class InstalledCRDs {
   }
 
   async #look(): Promise<string | undefined> {
-    const { say, onLook, folder } = this.#options;
+    const { say, onObservation, folder } = this.#options;
     try {
       const lacking = await this.#lacking();
-      onLook(lacking.length);
+      onObservation(lacking.length);
       return lacking.length === 0 ? undefined : `${lacking.join('; ')}. ${advice(folder)}`;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;

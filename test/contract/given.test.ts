@@ -6,7 +6,7 @@
  * @builds kubernetes, etcd-3.6
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { act, type Actors } from '../../src/controllers/cluster/reconcile.ts';
+import { actOnCluster, type Actors } from '../../src/controllers/cluster/reconcile.ts';
 import { desiredClaim } from '../../src/controllers/cluster/desired/claim.ts';
 import { latchOf } from '../../src/controllers/cluster/observed/latch.ts';
 import { claimFacts } from '../../src/controllers/cluster/observed/claim.ts';
@@ -69,7 +69,7 @@ describe('the claim', () => {
       uid: (await kube.get(claims, at)).metadata?.uid ?? '',
       latch: { ...latches, removed: 'Scaled' },
     } as const;
-    await act(actors, observed(), [latchStep]);
+    await actOnCluster(actors, observed(), [latchStep]);
     await kube.patch(claims, at, { metadata: { labels: { theirs: 'x' }, annotations: { theirs: 'x' } } });
   }
   beforeEach(async () => {

@@ -6,7 +6,7 @@
  */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { desiredPod } from '../../src/controllers/cluster/desired/pod.ts';
-import { act, type Actors } from '../../src/controllers/cluster/reconcile.ts';
+import { actOnCluster, type Actors } from '../../src/controllers/cluster/reconcile.ts';
 import { images } from '../../src/controllers/cluster/rules/change/images.ts';
 import { createKube, type KubeClient } from '../../src/kube/client.ts';
 import { pods, type Kind, type KubeObject } from '../../src/kube/objects.ts';
@@ -52,7 +52,7 @@ async function createImagePods(): Promise<void> {
   const o = observed(all('3.5.35'), withSpec({ ...spec, version: '3.7.3' }));
   const verdict = images.decide(o);
   if (verdict?.kind !== 'act') throw new Error('no image Pods are created');
-  await act(actors, o, verdict.steps);
+  await actOnCluster(actors, o, verdict.steps);
 }
 
 const requests = async () =>

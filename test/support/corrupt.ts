@@ -13,7 +13,7 @@ export async function damage(ground: Ground, member: string, words = 'a value'):
   (await diskOf(ground, member)).damage = words;
 }
 
-/** Two compactions, and the looks that read them: the hashes of the first one are compared. */
+/** Two compactions, and the observations that read them: the hashes of the first one are compared. */
 export async function compactTwice(ground: Ground, operator: Pick<Operator, 'pass'>): Promise<void> {
   for (let times = 0; times < 2; times += 1) {
     const [host = ''] = ground.etcd.truth().serving;

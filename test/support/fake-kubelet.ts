@@ -1,4 +1,4 @@
-// The scheduler, the volumes and the kubelets over FakeKube and FakeEtcd: what the cluster does of itself between two looks of the operator.
+// The scheduler, the volumes and the kubelets over FakeKube and FakeEtcd: what the cluster does of itself between two observations of the operator.
 // One sync() takes every Pod one notch further. It is stricter than a real kubelet: a held container is looked at again only when touched.
 import { ticketName } from '../../src/controllers/cluster/desired/names.ts';
 import { annotations } from '../../src/crd/labels.ts';

@@ -4,7 +4,7 @@ import { leavingMembers } from '../../src/controllers/cluster/gates/leaving.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import type { NodeFacts } from '../../src/controllers/cluster/observed/node.ts';
 import type { Retained } from '../../src/controllers/cluster/observed/claim.ts';
-import type { Streak } from '../../src/controllers/cluster/observed/observed.ts';
+import type { Timer } from '../../src/controllers/cluster/observed/observed.ts';
 import {
   claim,
   down,
@@ -49,10 +49,10 @@ export const downFor =
     since(`down ${short}1`, ms)(o);
 
 export const since =
-  (streak: Streak, ms: number): Modifier =>
+  (timer: Timer, ms: number): Modifier =>
   (o) => {
     const before = o.earlier ?? { now: now - 250, numbersAt: now, learners: {}, since: {} };
-    return { ...o, earlier: { ...before, since: { ...before.since, [streak]: now - ms } } };
+    return { ...o, earlier: { ...before, since: { ...before.since, [timer]: now - ms } } };
   };
 
 /** The node of this member (`node-a` of a). */
@@ -68,7 +68,7 @@ export const disagreeing =
   (first: string, ...more: readonly string[]): Modifier =>
   (o) => ({ ...o, membership: o.membership.known ? { ...o.membership, disagreeing: [first, ...more] } : o.membership });
 
-/** The last looks moved leadership away from this member. */
+/** The last observations moved leadership away from this member. */
 export const movedAway =
   (short: string, times: number): Modifier =>
   (o) => ({

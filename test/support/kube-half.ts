@@ -1,6 +1,6 @@
 // Raw objects of the cluster `shop` as the API server answers them, for tests of how they are read and joined: each says only what differs.
 import { memberLabels, peerURL } from '../../src/controllers/cluster/desired/names.ts';
-import type { KubeHalf } from '../../src/controllers/cluster/observe/kube.ts';
+import type { KubeReads } from '../../src/controllers/cluster/observe/kube.ts';
 import { latchAnnotations, type Latch } from '../../src/controllers/cluster/observed/latch.ts';
 import type { ListedMember, Membership } from '../../src/controllers/cluster/observed/answer.ts';
 import { labels } from '../../src/crd/labels.ts';
@@ -73,7 +73,7 @@ export function ticket(short: string, metadata: MetaChanges = {}): ConfigMap {
   return { metadata: { ...meta, ownerReferences: [owner], ...metadata } };
 }
 
-export const half = (changes: Partial<KubeHalf> = {}, spec: SpecChanges = {}): KubeHalf => ({
+export const half = (changes: Partial<KubeReads> = {}, spec: SpecChanges = {}): KubeReads => ({
   cluster: { metadata: { ...cluster }, spec: exampleSpec(spec), status: { observedGeneration: 1, clusterID: 'c1' } },
   pods: [],
   imagePods: [],

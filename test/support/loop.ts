@@ -2,7 +2,7 @@
 import type { EtcdCluster } from '../../src/crd/etcdcluster.ts';
 import { etcdClusters } from '../../src/crd/kinds.ts';
 import { Memory } from '../../src/controllers/cluster/memory.ts';
-import { reconcile, type Ports } from '../../src/controllers/cluster/reconcile.ts';
+import { reconcileCluster, type Ports } from '../../src/controllers/cluster/reconcile.ts';
 import { eventOf } from '../../src/controllers/cluster/report/plan.ts';
 import type { Etcd } from '../../src/etcd/etcd.ts';
 import type { Kube } from '../../src/kube/kube.ts';
@@ -156,7 +156,7 @@ export class Operator {
   readonly memory: Memory;
   /** All that it tried, in order. */
   readonly writes: string[] = [];
-  /** Why the operator was not allowed to read or write the status at the last look. */
+  /** Why the operator was not allowed to read or write the status at the last observation. */
   accessDenied: string | undefined;
   /** The Events that it recorded, in order. */
   readonly events: Told[] = [];
@@ -201,7 +201,7 @@ export class Operator {
       memory: this.memory,
       later: (_, ms) => (this.nextMs = ms),
       onDecision: (_, status, plan) => this.events.push(eventOf(status, plan)),
-      onLook: () => undefined,
+      onObservation: () => undefined,
       onAccess: (_, denied) => (this.accessDenied = denied),
     };
   }
@@ -214,7 +214,7 @@ export class Operator {
   async pass(): Promise<void> {
     if (await this.#ground.hasChanged()) this.memory.noteChange(key, undefined);
     try {
-      await reconcile(this.#ports, key);
+      await reconcileCluster(this.#ports, key);
     } catch (error) {
       this.errors.push(error instanceof Error ? error : new Error(String(error)));
     }

@@ -151,7 +151,7 @@ export const budgetOf =
     return { ...rest, ...budgetFor(voters) };
   };
 
-/** The last look saw how many entries the learner had to catch up. */
+/** The last observation saw how many entries the learner had to catch up. */
 export const seenBefore =
   (short: string, entries: number): Modifier =>
   (o) => ({ ...o, earlier: { now: now - 250, numbersAt: now, learners: { [`${short}1`]: entries }, since: {} } });
@@ -295,7 +295,7 @@ export const noClaim = (): MemberModifier => (m) => {
   return { ...rest, latch: {} };
 };
 
-/** Its data is in memory: it has no claim, as its Pod says; without a Pod, as a look by name says. */
+/** Its data is in memory: it has no claim, as its Pod says; without a Pod, as an observation by name says. */
 export const inMemory = (): MemberModifier => (m) => {
   const { claim: _, ...rest } = m;
   return m.pod === undefined ? { ...rest, latch: {}, claimGone: true, podGone: true } : pod({ medium: 'Memory' })(rest);

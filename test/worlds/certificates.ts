@@ -1,4 +1,4 @@
-// What the controller of certificates does by itself between two looks, and which members could never reach each other.
+// What the controller of certificates does by itself between two observations, and which members could never reach each other.
 import { wantedTLS } from '../../src/controllers/cluster/desired/tls.ts';
 import type { EtcdClusterSpec } from '../../src/crd/etcdcluster.ts';
 import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-arguments.ts';

@@ -130,7 +130,7 @@ export const learnerConditions: Conditions = {
 };
 
 /** Made for growth; etcd has not heard of them. */
-export const newcomerConditions: Conditions = {
+export const newMemberConditions: Conditions = {
   awaitsTicket: () => ({ pod: 'awaitsTicket' }),
   pending: () => ({ pod: 'pending' }),
   'cannot be run': () => ({ pod: 'pending', fault: 'pending' }),
@@ -204,4 +204,5 @@ export const learner = (index: number): WorldMember =>
     behind: true,
   });
 
-export const newcomer = (index: number): WorldMember => newMember(nameOf(index), { claim: 'bound', service: true });
+export const memberWithClaim = (index: number): WorldMember =>
+  newMember(nameOf(index), { claim: 'bound', service: true });

@@ -6,8 +6,8 @@ import {
   learner,
   learnerConditions,
   mainConditions,
-  newcomer,
-  newcomerConditions,
+  memberWithClaim,
+  newMemberConditions,
   quorumLosses,
   voter,
   voterConditions,
@@ -41,11 +41,11 @@ export function* standing(count: number, sizes: readonly number[], most: number)
 export function* mixed(count: number, sizes: readonly number[], odd: Partial<World> = {}): Generator<World> {
   const isOf = (names: readonly string[], all: Conditions) => names.flatMap((name) => all[name] ?? []);
   const learners = isOf(['added', 'has caught up', 'never catches up', 'hangs'], learnerConditions);
-  const held = isOf(['awaitsTicket'], newcomerConditions);
+  const held = isOf(['awaitsTicket'], newMemberConditions);
   const rests: readonly Rest[] = [
     [],
     ...learners.map((each): Rest => [[each, learner]]),
-    held.map((each) => [each, newcomer] as const),
+    held.map((each) => [each, memberWithClaim] as const),
   ];
   for (const size of sizes) {
     for (const chosen of multisets(Object.values(mainConditions), count)) {
@@ -122,13 +122,13 @@ function* multisets<T>(all: readonly T[], count: number, from = 0): Generator<re
   }
 }
 
-/** A learner or none, newcomers, and what is left of one that was removed. */
+/** A learner or none, new members, and what is left of one that was removed. */
 function* others(most: number): Generator<readonly [Rest, used: number]> {
   yield [[], 0];
   const one = [
     ...Object.values(learnerConditions).map((each) => [each, learner] as const),
-    ...Object.values(newcomerConditions).map((each) => [each, newcomer] as const),
-    ...Object.values(leftoverConditions).map((each) => [each, newcomer] as const),
+    ...Object.values(newMemberConditions).map((each) => [each, memberWithClaim] as const),
+    ...Object.values(leftoverConditions).map((each) => [each, memberWithClaim] as const),
   ];
   for (let used = 1; used <= most; used += 1) {
     for (const rest of multisets(one, used))

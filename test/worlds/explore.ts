@@ -9,7 +9,7 @@ import { nextTrial } from '../../src/controllers/cluster/assess/trial.ts';
 import { quorumLoss } from '../../src/controllers/cluster/report/quorum-loss.ts';
 import { rolloutStatus } from '../../src/controllers/cluster/report/phase.ts';
 import { plannedRestart } from '../../src/controllers/cluster/report/status.ts';
-import { runningStreaks } from '../../src/controllers/cluster/assess/running-streaks.ts';
+import { runningTimers } from '../../src/controllers/cluster/assess/running-timers.ts';
 import { effectiveSize } from '../../src/controllers/cluster/assess/wanted.ts';
 import { latchedClusterID } from '../../src/controllers/cluster/assess/identity.ts';
 import { apply } from './apply.ts';
@@ -141,7 +141,7 @@ export class Explorer {
 /** Looks. */
 const longestWalk = 300;
 
-/** What the status keeps of a look. */
+/** What the status keeps of an observation. */
 function reported(w: World, o: Observed, plan: Plan, step?: World['step'], first?: Step): World {
   const clusterID = latchedClusterID(o) !== undefined;
   const kept = effectiveSize(o);
@@ -159,10 +159,10 @@ function reported(w: World, o: Observed, plan: Plan, step?: World['step'], first
   };
 }
 
-/** What the operator remembers of a look. */
+/** What the operator remembers of an observation. */
 function remembering(acted: World, before: World, o: Observed): World {
   const since: Record<string, 'short' | 'long'> = {};
-  for (const word of runningStreaks(o)) since[word] = before.memory.since[word] ?? 'short';
+  for (const word of runningTimers(o)) since[word] = before.memory.since[word] ?? 'short';
   const memory: OperatorMemory = { since, moved: acted.memory.moved, snapshots: snapshotsSeen(o) };
   return { ...acted, members: looking(acted.members, before.leader !== undefined), memory };
 }
@@ -199,7 +199,7 @@ function withHistory(w: World): World {
   const wanted = Object.keys(w.memory.since);
   if (wanted.length === 0) return w;
   const since: Record<string, 'short' | 'long'> = {};
-  for (const word of runningStreaks(observedOf(w))) {
+  for (const word of runningTimers(observedOf(w))) {
     const time = wanted.find((each) => word.endsWith(each));
     if (time !== undefined) since[word] = w.memory.since[time] ?? 'short';
   }

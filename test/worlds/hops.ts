@@ -3,8 +3,8 @@ import {
   learner,
   learnerConditions,
   leftoverConditions,
-  newcomer,
-  newcomerConditions,
+  memberWithClaim,
+  newMemberConditions,
   voterConditions,
   type Condition,
 } from './conditions.ts';
@@ -130,8 +130,8 @@ export function* troubles(count: number, isDowngrading = false): Generator<reado
     yield [[condition], []];
     if (count > 1) yield [[...Array.from({ length: count - 1 }, () => isWell), condition], []];
   }
-  const newcomers = [...Object.values(newcomerConditions), ...Object.values(leftoverConditions)];
-  for (const condition of newcomers) yield [[], [[condition, newcomer]]];
+  const newMembers = [...Object.values(newMemberConditions), ...Object.values(leftoverConditions)];
+  for (const condition of newMembers) yield [[], [[condition, memberWithClaim]]];
   // Nobody can have joined while a downgrade is enabled.
   if (isDowngrading) return;
   for (const condition of Object.values(learnerConditions)) yield [[], [[condition, learner]]];

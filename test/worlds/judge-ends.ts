@@ -1,5 +1,5 @@
 // How no world may end: whole is whole, and what waits has words and leaves nothing undone that could be done.
-import { isOfKind } from '../../src/controllers/cluster/assess/streaks.ts';
+import { isOfKind } from '../../src/controllers/cluster/assess/timers.ts';
 import { rules, type Plan } from '../../src/controllers/cluster/plan.ts';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import { endsOfTLS } from './certificates.ts';
@@ -76,7 +76,7 @@ const isFitToLead = (m: WorldMember): boolean =>
 const isWell = ({ fault, serves }: WorldMember): boolean =>
   ['none', 'mistaken', 'full'].includes(fault) && serves !== 'loosely';
 const wasSeenApart = ({ memory }: World): boolean =>
-  Object.keys(memory.since).some((streak) => isOfKind(streak, 'apart'));
+  Object.keys(memory.since).some((timer) => isOfKind(timer, 'apart'));
 
 const unsettled: Faults = {
   ...ledWrongly,

@@ -1,6 +1,6 @@
 // What no step may do in any world. Judged by the world as it is, not by what the operator saw. How no world may end: judge-ends.ts.
 import { quorum } from '../../src/etcd/quorum.ts';
-import type { Streak } from '../../src/controllers/cluster/observed/observed.ts';
+import type { Timer } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
 import { areLinked } from './answers-of.ts';
 import { apply } from './apply.ts';
@@ -48,8 +48,7 @@ const isSecond = ({ before }: Case): boolean => voterCount(before) === 1;
 
 /** Also by its kubelet, and neither for what the spec asks nor because it found other data. */
 const isDownForAll = (m: WorldMember): boolean => m.fault !== 'alone' && m.fault !== 'differs';
-const isKnownDown = (w: World, m: WorldMember): boolean =>
-  w.memory.since[`down ${idOf(m)}` satisfies Streak] === 'long';
+const isKnownDown = (w: World, m: WorldMember): boolean => w.memory.since[`down ${idOf(m)}` satisfies Timer] === 'long';
 
 /** Voters that have to go, or may have to: their successors come on top of what is wanted. */
 const goers = (w: World): number =>
@@ -69,8 +68,8 @@ export const hasSuccessor = (w: World): boolean =>
   w.members.filter(isSuccessor).length > Math.max(0, wanted(w) - voters(w).length);
 
 /** Ready to take a voter's place at once. */
-const isSuccessor = (m: WorldMember): boolean => isHeldNewcomer(m) || (m.listed === 'learner' && m.joined && isUp(m));
-const isHeldNewcomer = (m: WorldMember): boolean => m.listed === 'no' && m.pod === 'awaitsTicket' && isAsNew(m);
+const isSuccessor = (m: WorldMember): boolean => isHeldNewMember(m) || (m.listed === 'learner' && m.joined && isUp(m));
+const isHeldNewMember = (m: WorldMember): boolean => m.listed === 'no' && m.pod === 'awaitsTicket' && isAsNew(m);
 
 /** Also one that somebody took out of the list before anything was noted of it: it was never told to start. */
 const isAsNew = ({ hasRun, latch, ticket }: WorldMember): boolean =>

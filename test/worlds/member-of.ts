@@ -1,4 +1,4 @@
-// What one look of the operator sees of one member: of its Pod, its claim, its ticket, its place in the list.
+// What one observation of the operator sees of one member: of its Pod, its claim, its ticket, its place in the list.
 import { variablesBefore37, versionVariables } from '../../src/controllers/cluster/desired/arguments.ts';
 import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { peerURL } from '../../src/controllers/cluster/desired/names.ts';

@@ -1,4 +1,4 @@
-// What the cluster does of itself between two looks: the kubelets, the volumes, and etcd.
+// What the cluster does of itself between two observations: the kubelets, the volumes, and etcd.
 import { noClaim } from './apply.ts';
 import { movedApart, runsBesideOld } from './replacement.ts';
 import { memberTLS } from './tls.ts';
@@ -201,7 +201,7 @@ const again = (m: WorldMember, disk: string): Started => ({
   violation: `the identity of ${m.name} was started again on ${disk}`,
 });
 
-/** A cluster that has lost its leader is without one for a look. */
+/** A cluster that has lost its leader is without one for an observation. */
 function elect(w: World): World {
   const able = hasQuorum(w) ? upVoters(w) : [];
   if (w.leader !== undefined) return able.some((m) => m.name === w.leader) ? w : { ...w, leader: undefined };

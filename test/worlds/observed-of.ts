@@ -1,4 +1,4 @@
-// What one look of the operator sees of a world.
+// What one observation of the operator sees of a world.
 import type { EtcdClusterStatus } from '../../src/crd/etcdcluster.ts';
 import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredServices } from '../../src/controllers/cluster/desired/services.ts';
@@ -9,7 +9,7 @@ import type { NodeFacts } from '../../src/controllers/cluster/observed/node.ts';
 import type { RestorePodFacts } from '../../src/controllers/cluster/observed/restore.ts';
 import { restorePodHash } from '../../src/controllers/cluster/desired/restore-pod.ts';
 import { restorePodInput } from '../../src/controllers/cluster/gates/restore.ts';
-import type { EarlierLook, Observed } from '../../src/controllers/cluster/observed/observed.ts';
+import type { EarlierObservation, Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import { withoutUndefined } from '../../src/values/without-undefined.ts';
 import { firstMembers, imagePodOf } from '../support/observed.ts';
 import { found, fromSnapshot } from '../support/from-snapshot.ts';
@@ -306,7 +306,7 @@ function freshNames(from: number): readonly string[] {
   return names;
 }
 
-function earlierOf(w: World): { earlier?: EarlierLook } {
+function earlierOf(w: World): { earlier?: EarlierObservation } {
   const seen = w.members.filter((m) => m.seen !== 'nothing');
   const { since, moved, snapshots: raftSnapshots } = w.memory;
   const words = Object.entries(since);

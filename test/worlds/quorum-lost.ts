@@ -77,7 +77,7 @@ function withSource(bootstrap: BootstrapStatus, { survivors }: LostQuorum): Boot
   return survivors === undefined ? bootstrap : { ...chosen, survivors: [...survivors] };
 }
 
-/** What else a look sees of it. */
+/** What else an observation sees of it. */
 export function besideMembers(w: World): Partial<Pick<Observed, 'restore' | 'retained' | 'tasks'>> {
   const { quorumLost: lost } = w;
   if (lost === undefined) return {};

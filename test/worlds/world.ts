@@ -92,9 +92,9 @@ export interface LostQuorum {
   readonly released: readonly WorldMember[];
 }
 
-/** Of the operator's last look. */
+/** Of the operator's last observation. */
 export interface OperatorMemory {
-  /** For how long it has seen each state that it times (streaks.ts). */
+  /** For how long it has seen each state that it times (timers.ts). */
   readonly since: Readonly<Record<string, 'short' | 'long'>>;
   /** From whom it moved leadership, how often in a row. */
   readonly moved: { readonly from: string; readonly times: number } | undefined;
@@ -150,7 +150,7 @@ export interface WorldMember {
   readonly tried: boolean;
   /** It has far to go to what the leader has. */
   readonly behind: boolean;
-  /** What the operator's last look saw of that, in a learner. */
+  /** What the operator's last observation saw of that, in a learner. */
   readonly seen: 'nothing' | 'behind' | 'caught up';
   /** Somebody else removed it. */
   readonly byHand: boolean;

@@ -11,13 +11,13 @@ import { inNamespace, type LocalGround } from './trial.ts';
 const calmMs = 60_000;
 const minutes = 1;
 
-/** Memory is looked at so often meanwhile: one look may be just before or just after garbage was collected. */
+/** Memory is looked at so often meanwhile: one observation may be just before or just after garbage was collected. */
 const looks = 12;
 const namespace = 'bench-idle';
 
 interface Replica {
   readonly leads: boolean;
-  /** One for each look. */
+  /** One for each observation. */
   readonly rssMB: readonly number[];
   /** Of one core. */
   readonly cpuPercent: number;

@@ -27,8 +27,8 @@ export function startCertificates(options: CertificateOptions): Controller {
     ]),
     onChange(_, object: Changed) {
       const { spec, status, metadata } = object;
-      if (spec?.clusterName !== undefined) loop.ring(`${metadata?.namespace ?? ''}/${spec.clusterName}`);
-      else if (spec?.tls !== undefined || status?.tls !== undefined) loop.ring(keyOf(object));
+      if (spec?.clusterName !== undefined) loop.enqueue(`${metadata?.namespace ?? ''}/${spec.clusterName}`);
+      else if (spec?.tls !== undefined || status?.tls !== undefined) loop.enqueue(keyOf(object));
     },
     pass: (key) => reconcileCertificates(ports, key),
   });

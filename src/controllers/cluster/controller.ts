@@ -13,7 +13,7 @@ import { Memory } from './memory.ts';
 import { memberOf } from './observe/join.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
-import { noteIfForbidden, reconcile, type Ports } from './reconcile.ts';
+import { noteIfForbidden, reconcileCluster, type Ports } from './reconcile.ts';
 import { eventOf } from './report/plan.ts';
 import { targetOf } from './steps/step.ts';
 
@@ -32,34 +32,35 @@ export interface ClusterController extends Controller {
   readonly observed: (key: string) => Observed | undefined;
 }
 
-/** Shorter than a minute: after a longer break between two looks every streak begins again (assess/streaks.ts). */
+/** Shorter than a minute: after a longer break between two observations every timer begins again (assess/timers.ts). */
 const backOff: BackOff = { firstMs: 250, maxMs: 30_000 };
 
 export function startClusters(options: ClusterOptions): ClusterController {
   const inaccessible = new Map<string, string>();
   const memory = new Memory(() => loop.isWatching());
   memory.inherit(options.note, Date.now());
-  const ring = (key: string, version?: string): void => {
-    if (memory.noteChange(key, version)) loop.ring(key);
+  const enqueue = (key: string, version?: string): void => {
+    if (memory.noteChange(key, version)) loop.enqueue(key);
   };
-  const endBell = createEndBell((pod, address) => {
+  const podChanged = onPodEnd((pod, address) => {
     if (address !== undefined) options.etcd.forget(address);
     memory.noteEnd(clusterKeyOf(pod) ?? '');
   });
-  const nodeBell = createNodeBell((node) => memory.clustersOn(node).forEach((key) => ring(key)));
+  const nodeChanged = onNodeChange((node) => memory.clustersOn(node).forEach((key) => enqueue(key)));
   const loop: Loop = startLoop(options, {
     subject: 'cluster',
     watches: watched(options.namespaces),
     onChange(kind, object, change) {
-      if (kind === nodes) return nodeBell(object, change);
-      if (kind === pods) endBell(object, change);
+      if (kind === nodes) return nodeChanged(object, change);
+      if (kind === pods) podChanged(object, change);
       const key = clusterKeyOf(object);
-      if (key !== undefined && kind === etcdSnapshotSchedules) memory.noteSchedule(key).forEach((each) => ring(each));
-      else if (key !== undefined) ring(key, kind === etcdClusters ? object.metadata?.resourceVersion : undefined);
+      if (key !== undefined && kind === etcdSnapshotSchedules)
+        memory.noteSchedule(key).forEach((each) => enqueue(each));
+      else if (key !== undefined) enqueue(key, kind === etcdClusters ? object.metadata?.resourceVersion : undefined);
     },
     onGap: () => memory.noteGap(),
     onRefused: (key, error) => noteIfForbidden(ports, key, error),
-    pass: (key) => reconcile(ports, key),
+    pass: (key) => reconcileCluster(ports, key),
     // Many, because passes mostly wait: up to nine seconds for members that hang.
     workers: 16,
     backOff,
@@ -84,7 +85,7 @@ function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessib
     actors: { kube: writer, etcd, mayWrite, onStep: (kind, result) => metrics.step(kind, result) },
     memory,
     later: loop.later,
-    onLook: (key, status) => metrics.cluster(key, status),
+    onObservation: (key, status) => metrics.cluster(key, status),
     onAccess(key, denied) {
       if (denied === undefined) inaccessible.delete(key);
       else inaccessible.set(key, denied);
@@ -137,9 +138,9 @@ const ownerOf = (metadata: KubeObject['metadata']): string | undefined =>
 
 type PodObject = KubeObject & Pick<Pod, 'status'>;
 
-/** Calls `ring` once for each of the two moments. `address`: of a process that possibly still runs. */
-export function createEndBell(
-  ring: (pod: KubeObject, address?: string) => void,
+/** Calls `enqueue` once for each of the two moments. `address`: of a process that possibly still runs. */
+export function onPodEnd(
+  enqueue: (pod: KubeObject, address?: string) => void,
 ): (pod: PodObject, change: Change) => void {
   const ending = new Set<string>();
   return (pod, change) => {
@@ -148,15 +149,15 @@ export function createEndBell(
     if (change === 'DELETED') ending.delete(uid);
     else if (deletionTimestamp === undefined || ending.has(uid)) return;
     else ending.add(uid);
-    ring(pod, pod.status?.phase === 'Running' ? pod.status.podIP : undefined);
+    enqueue(pod, pod.status?.phase === 'Running' ? pod.status.podIP : undefined);
   };
 }
 
 // Finds the changes of Nodes that matter. Kubelets update their Nodes every few minutes, and only a few fields decide anything. So this
 // remembers only those fields.
 
-/** Calls `ring` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
-function createNodeBell(ring: (node: string) => void): (node: NodeObject, change: Change) => void {
+/** Calls `enqueue` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
+function onNodeChange(enqueue: (node: string) => void): (node: NodeObject, change: Change) => void {
   const known = new Map<string, string>();
   return (node, change) => {
     const name = node.metadata?.name ?? '';
@@ -164,7 +165,7 @@ function createNodeBell(ring: (node: string) => void): (node: NodeObject, change
     if (known.get(name) === fields) return;
     if (fields === '') known.delete(name);
     else known.set(name, fields);
-    ring(name);
+    enqueue(name);
   };
 }
 

@@ -1,28 +1,28 @@
-// What the operator remembers between looks: it saves requests and shows changes. Losing all of this costs one more look, never a decision.
+// What the operator remembers between passes: it saves requests and shows changes. Losing all of this costs one more pass, never a decision.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { lagOf, leaderOf } from './assess/members.ts';
-import { looksIn, noteOf, runningStreaks } from './assess/running-streaks.ts';
-import { isOfKind } from './assess/streaks.ts';
+import { noteOf, observationsIn, runningTimers } from './assess/running-timers.ts';
+import { isOfKind } from './assess/timers.ts';
 import { snapshotsSeen } from './assess/upgrade-path.ts';
-import type { KubeHalf } from './observe/kube.ts';
-import type { Look, Remembered } from './observe/observe.ts';
-import type { EarlierLook, Observed, Streaks } from './observed/observed.ts';
+import type { KubeReads } from './observe/kube.ts';
+import type { Observation, Remembered } from './observe/observe.ts';
+import type { EarlierObservation, Observed, Timers } from './observed/observed.ts';
 import type { Plan } from './plan.ts';
 import type { Failure } from './report/plan.ts';
 import { targetOf, type Step } from './steps/step.ts';
 
 interface Entry {
-  half?: KubeHalf | undefined;
-  /** When a look last read all objects. */
+  reads?: KubeReads | undefined;
+  /** When an observation last read all objects. */
   readAt?: number;
   observed?: Observed;
-  /** The addresses of the members that the last look has asked. */
+  /** The addresses of the members that the last observation has asked. */
   asked?: readonly string[];
-  /** An object has changed since the last look began, so what that look has read is possibly old. */
+  /** An object has changed since the last observation began, so what that observation has read is possibly old. */
   changed: boolean;
-  /** For the running look. */
+  /** For the running observation. */
   outdated?: AbortController;
-  earlier?: EarlierLook | undefined;
+  earlier?: EarlierObservation | undefined;
   refusal?: Refusal | undefined;
   /** Every pass since then has failed. */
   failingSince?: number | undefined;
@@ -43,7 +43,7 @@ interface Moved {
   readonly at: number;
 }
 
-interface RefusedImagePods extends NonNullable<EarlierLook['imagePodsRefused']> {
+interface RefusedImagePods extends NonNullable<EarlierObservation['imagePodsRefused']> {
   readonly at: number;
 }
 
@@ -67,28 +67,28 @@ export class Memory {
 
   /** For the next operator process. */
   note(now: number): string | undefined {
-    const looks = [...this.#entries].flatMap(([key, { earlier }]) =>
+    const observations = [...this.#entries].flatMap(([key, { earlier }]) =>
       earlier === undefined ? [] : [[key, earlier] as const],
     );
-    return noteOf(new Map(looks), now);
+    return noteOf(new Map(observations), now);
   }
 
   /** Continues what the last operator process has seen. */
   inherit(note: string | undefined, now: number): void {
-    for (const [key, earlier] of looksIn(note, now)) this.#entry(key).earlier = earlier;
+    for (const [key, earlier] of observationsIn(note, now)) this.#entry(key).earlier = earlier;
   }
 
   recall(key: string, now: number): Remembered {
     const entry = this.#entry(key);
     const { earlier, refusal, observed: last } = entry;
-    const half = this.#watchesAlive() && !isOld(entry, now) ? entry.half : undefined;
-    if (half === undefined) entry.readAt = now;
+    const reads = this.#watchesAlive() && !isOld(entry, now) ? entry.reads : undefined;
+    if (reads === undefined) entry.readAt = now;
     entry.changed = false;
     entry.outdated = new AbortController();
-    // If the clock was set back by an hour, every streak would need an hour more.
+    // If the clock was set back by an hour, every timer would need an hour more.
     const isFresh = earlier !== undefined && now - earlier.now < longestMs && earlier.now - now < setBackMs;
     return {
-      ...(half === undefined ? {} : { half }),
+      ...(reads === undefined ? {} : { reads }),
       ...(isFresh ? { earlier: { ...earlier, ...lately(entry, now) } } : {}),
       ...(last === undefined ? {} : { last }),
       scheduled: this.#scheduled.has(key),
@@ -108,14 +108,14 @@ export class Memory {
     return [...this.#entries].flatMap(([key, entry]) => (isOn(entry) ? [key] : []));
   }
 
-  /** Returns the addresses of members that the look before has asked, and this one has not. */
-  looked(key: string, { observed, asked }: Look): readonly string[] {
+  /** Returns the addresses of members that the observation before has asked, and this one has not. */
+  noteObservation(key: string, { observed, asked }: Observation): readonly string[] {
     const entry = this.#entry(key);
     const before = entry.asked ?? [];
     entry.asked = asked;
     entry.observed = observed;
-    entry.half = undefined;
-    entry.earlier = earlierLook(observed);
+    entry.reads = undefined;
+    entry.earlier = earlierObservation(observed);
     return before.filter((address) => !asked.includes(address));
   }
 
@@ -123,11 +123,11 @@ export class Memory {
   noteChange(key: string, version: string | undefined): boolean {
     const entry = this.#entries.get(key);
     if (entry?.writtenVersion !== undefined && entry.writtenVersion === version) return false;
-    if (entry !== undefined) Object.assign(entry, { half: undefined, changed: true });
+    if (entry !== undefined) Object.assign(entry, { reads: undefined, changed: true });
     return true;
   }
 
-  /** A member begins to end, so the running look is given up. */
+  /** A member begins to end, so the running observation is given up. */
   noteEnd(key: string): void {
     this.#entries.get(key)?.outdated?.abort();
   }
@@ -148,7 +148,7 @@ export class Memory {
 
   /** A watch had a gap, so any object has possibly changed. */
   noteGap(): void {
-    for (const entry of this.#entries.values()) Object.assign(entry, { half: undefined, changed: true });
+    for (const entry of this.#entries.values()) Object.assign(entry, { reads: undefined, changed: true });
   }
 
   /** Why the operator could not execute this plan, or one that waits behind this plan. */
@@ -162,7 +162,7 @@ export class Memory {
   /** Returns for how long passes have failed. From `patienceMs` on, the status shows the refusal. */
   failed(key: string, now: number, patienceMs: number, refusal: Refusal): number {
     const entry = this.#entry(key);
-    entry.half = undefined;
+    entry.reads = undefined;
     entry.failingSince ??= now;
     const failingMs = now - entry.failingSince;
     if (failingMs >= patienceMs) entry.refusal = refusal;
@@ -175,11 +175,11 @@ export class Memory {
     return failingMs;
   }
 
-  /** The operator could not look, so streaks begin again. A volume that still has to grow has had to all the time. */
-  lookFailed(key: string): void {
+  /** The operator could not observe, so timers begin again. A volume that still has to grow has had to all the time. */
+  observationFailed(key: string): void {
     const entry = this.#entries.get(key);
     if (entry?.earlier === undefined) return;
-    const lasting = Object.entries(entry.earlier.since).filter(([streak]) => isOfKind(streak, 'growing'));
+    const lasting = Object.entries(entry.earlier.since).filter(([timer]) => isOfKind(timer, 'growing'));
     entry.earlier = { ...entry.earlier, since: Object.fromEntries(lasting) };
   }
 
@@ -202,17 +202,17 @@ export class Memory {
     return { inARow, lately: entry.acts.filter((each) => each.steps === steps).length };
   }
 
-  reported(key: string, half: KubeHalf, written: EtcdCluster): void {
+  reported(key: string, reads: KubeReads, written: EtcdCluster): void {
     const entry = this.#entry(key);
-    if (!entry.changed) entry.half = { ...half, cluster: written };
+    if (!entry.changed) entry.reads = { ...reads, cluster: written };
     if (entry.earlier !== undefined) entry.earlier = withNumbersWritten(entry.earlier);
     entry.writtenVersion = written.metadata?.resourceVersion;
   }
 
-  succeeded(key: string, look: Look, plan: Plan): void {
+  succeeded(key: string, observation: Observation, plan: Plan): void {
     const entry = this.#entry(key);
     if (plan.kind !== 'act') entry.carriedOut = undefined;
-    entry.half = plan.kind === 'act' || entry.changed ? undefined : (entry.half ?? look.half);
+    entry.reads = plan.kind === 'act' || entry.changed ? undefined : (entry.reads ?? observation.reads);
     entry.failingSince = undefined;
     if (plan.kind !== 'act' || plan.reason === entry.refusal?.plan) entry.refusal = undefined;
   }
@@ -233,7 +233,7 @@ const refusalCountsMs = 300_000;
 function lately(
   { moved, imagePodsRefused: refused }: Entry,
   now: number,
-): Pick<EarlierLook, 'moved' | 'imagePodsRefused'> {
+): Pick<EarlierObservation, 'moved' | 'imagePodsRefused'> {
   const isMoved = moved !== undefined && now - moved.at < movesCountMs;
   const isRefused = refused !== undefined && now - refused.at < refusalCountsMs;
   return {
@@ -245,38 +245,40 @@ function lately(
 const latelyMs = 60_000;
 
 /** The operator does not watch volumes, StorageClasses and admission policies. While a decision depends on them, it reads them each minute. */
-const isOld = ({ half, readAt = 0 }: Entry, now: number): boolean =>
-  half !== undefined &&
+const isOld = ({ reads, readAt = 0 }: Entry, now: number): boolean =>
+  reads !== undefined &&
   now - readAt >= unwatchedMs &&
-  (half.protection !== undefined || Object.keys({ ...half.volumes, ...half.classes }).length > 0);
+  (reads.protection !== undefined || Object.keys({ ...reads.volumes, ...reads.classes }).length > 0);
 
 const unwatchedMs = 60_000;
 
 /** More than any cluster needs in a minute. */
 const mostActs = 300;
 
-/** After a longer break between two looks every streak begins again. */
+/** After a longer break between two observations every timer begins again. */
 const longestMs = 60_000;
 
 /** Time synchronization sets clocks back by less. */
 const setBackMs = 1_000;
 const numbersEveryMs = 60_000;
 
-function earlierLook(o: Observed): EarlierLook {
+function earlierObservation(o: Observed): EarlierObservation {
   const learners: Record<string, number> = {};
   for (const m of o.members) {
     const lag = m.listed?.isLearner === true ? lagOf(o, m) : undefined;
     if (m.listed !== undefined && lag !== undefined) learners[m.listed.id] = lag;
   }
   const raftSnapshots = snapshotsSeen(o);
-  return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: streakStarts(o) };
+  return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: timerStarts(o) };
 }
 
-/** The status that was just written has the sizes of this look, if they were due. */
-const withNumbersWritten = (look: EarlierLook): EarlierLook =>
-  look.now - look.numbersAt >= numbersEveryMs ? { ...look, numbersAt: look.now } : look;
+/** The status that was just written has the sizes of this observation, if they were due. */
+const withNumbersWritten = (observation: EarlierObservation): EarlierObservation =>
+  observation.now - observation.numbersAt >= numbersEveryMs
+    ? { ...observation, numbersAt: observation.now }
+    : observation;
 
-/** When each streak of this look began. A streak that this look does not see ends. */
-function streakStarts(o: Observed): Streaks {
-  return Object.fromEntries(runningStreaks(o).map((streak) => [streak, o.earlier?.since[streak] ?? o.now]));
+/** When each timer of this observation began. A timer that this observation does not see ends. */
+function timerStarts(o: Observed): Timers {
+  return Object.fromEntries(runningTimers(o).map((timer) => [timer, o.earlier?.since[timer] ?? o.now]));
 }

@@ -218,7 +218,7 @@ export interface Settled {
   readonly message: string;
 }
 
-export const plan = (o: Observed): Plan => planWith(rules, o);
+export const planCluster = (o: Observed): Plan => planWith(rules, o);
 
 /** The first rule with a step acts. If Kubernetes or etcd has refused that act, other rules go first: repairs must not wait for it. */
 export function planWith(rules: readonly StagedRule[], o: Observed): Plan {

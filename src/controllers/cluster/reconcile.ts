@@ -12,9 +12,9 @@ import { clusterName } from './assess/identity.ts';
 import type { Act } from './gates/rule.ts';
 import type { Memory } from './memory.ts';
 import type { Denied } from './observe/kube.ts';
-import { observe, type Look, type Remembered, type Sources } from './observe/observe.ts';
+import { observeCluster, type Observation, type Remembered, type Sources } from './observe/observe.ts';
 import type { Observed } from './observed/observed.ts';
-import { faultPlan, plan, type Plan } from './plan.ts';
+import { faultPlan, planCluster, type Plan } from './plan.ts';
 import { forbidden, isNews } from './report/plan.ts';
 import { statusOf } from './report/status.ts';
 import type { Clients } from './steps/definition.ts';
@@ -35,27 +35,27 @@ export interface Ports {
   readonly later: (key: string, ms: number) => void;
   /** For the log and the Events: called when the plan has changed. */
   readonly onDecision: (cluster: EtcdCluster, status: EtcdClusterStatus, plan: Plan) => void;
-  /** For the metrics: called at every look, without a status when the EtcdCluster is deleted. */
-  readonly onLook: (key: string, status: EtcdClusterStatus | undefined) => void;
+  /** For the metrics: called at every observation, without a status when the EtcdCluster is deleted. */
+  readonly onObservation: (key: string, status: EtcdClusterStatus | undefined) => void;
   /** `denied`: why the operator is not allowed to read the EtcdCluster or to write its status, which is then old. Undefined: it is allowed. */
   readonly onAccess: (key: string, denied: string | undefined) => void;
 }
 
 /** `key` is `namespace/name`. A throw makes the queue back off. */
-export async function reconcile(ports: Ports, key: string): Promise<void> {
-  const look = await observeToDecide(ports, key);
-  if (look === undefined) return forget(ports, key);
+export async function reconcileCluster(ports: Ports, key: string): Promise<void> {
+  const observation = await observeToDecide(ports, key);
+  if (observation === undefined) return forget(ports, key);
   // The watch that reported the end of a member has also asked for the next pass.
-  if (look === 'outdated') return;
-  if ('denied' in look) return reportDenied(ports, key, look);
-  closeConnections(ports, ports.memory.looked(key, look));
-  const { decided, bug } = decide(look.observed);
+  if (observation === 'outdated') return;
+  if ('denied' in observation) return reportDenied(ports, key, observation);
+  closeConnections(ports, ports.memory.noteObservation(key, observation));
+  const { decided, bug } = decide(observation.observed);
   try {
-    const reported = await report(ports, key, look, decided);
+    const reported = await reportCluster(ports, key, observation, decided);
     if (bug !== undefined) throw bug;
     if (decided.kind === 'act') await carryOut(ports, key, reported, decided);
-    ports.memory.succeeded(key, look, decided);
-    ports.later(key, nextLook(look, decided));
+    ports.memory.succeeded(key, observation, decided);
+    ports.later(key, nextPassMs(observation, decided));
   } catch (error) {
     failed(ports, key, decided, error);
   }
@@ -64,23 +64,28 @@ export async function reconcile(ports: Ports, key: string): Promise<void> {
 /** A rule that throws is a fault of the operator. The pass fails, and the status says so. */
 const decide = oncePerObject((o: Observed): { readonly decided: Plan; readonly bug?: unknown } => {
   try {
-    return { decided: plan(o) };
+    return { decided: planCluster(o) };
   } catch (bug) {
     return { decided: faultPlan(bug), bug };
   }
 });
 
 /** If the same steps repeat, something else undoes them. The error makes the queue back off: otherwise the two would write without a pause. */
-async function carryOut(ports: Ports, key: string, { observed }: Look, { steps, message }: Plan & Act): Promise<void> {
+async function carryOut(
+  ports: Ports,
+  key: string,
+  { observed }: Observation,
+  { steps, message }: Plan & Act,
+): Promise<void> {
   ports.memory.trying(key, observed, steps);
-  await act(ports.actors, observed, steps);
+  await actOnCluster(ports.actors, observed, steps);
   const { inARow, lately } = ports.memory.carriedOut(key, observed.now, steps);
   if (inARow <= mostInARow && lately <= mostLately) return;
   throw new KubeError('Undone', `${message} Something else undoes this change each time`);
 }
 
-/** A step that fails ends the pass, and the next look decides again. */
-export async function act(actors: Actors, o: Observed, steps: readonly Step[]): Promise<void> {
+/** A step that fails ends the pass, and the next observation decides again. */
+export async function actOnCluster(actors: Actors, o: Observed, steps: readonly Step[]): Promise<void> {
   for (const step of steps) {
     actors.mayWrite(clusterName(o).namespace);
     try {
@@ -98,42 +103,44 @@ const mostInARow = 5;
 /** In a minute. More than one each two seconds, because the operator notifies a silent kubelet that often. */
 const mostLately = 40;
 
-type Seen = Awaited<ReturnType<typeof observe>>;
+type Seen = Awaited<ReturnType<typeof observeCluster>>;
 
 async function observeToDecide(ports: Ports, key: string): Promise<Seen> {
   try {
-    const look = await lookAgainToAct(ports, key);
-    if (typeof look === 'object' && 'denied' in look) ports.memory.lookFailed(key);
-    return look;
+    const observation = await observeAgainToAct(ports, key);
+    if (typeof observation === 'object' && 'denied' in observation) ports.memory.observationFailed(key);
+    return observation;
   } catch (error) {
-    ports.memory.lookFailed(key);
+    ports.memory.observationFailed(key);
     noteIfForbidden(ports, key, error);
     throw error;
   }
 }
 
 /**
- * The remembered Kubernetes half is good enough for doing nothing. Before an act the operator reads everything again. Before a step that cannot be
+ * The remembered reads of Kubernetes is good enough for doing nothing. Before an act the operator reads everything again. Before a step that cannot be
  * undone, its lists are consistent.
  */
-async function lookAgainToAct(ports: Ports, key: string): Promise<Seen> {
+async function observeAgainToAct(ports: Ports, key: string): Promise<Seen> {
   const [namespace = '', name = ''] = key.split('/');
-  const { half, ...remembered } = ports.memory.recall(key, ports.sources.now());
-  const lookWith = (more: Partial<Remembered>) =>
-    observe(ports.sources, { namespace, name }, { ...remembered, ...more });
-  let look = await lookWith(half === undefined ? {} : { half });
-  if (half !== undefined && stepsAfter(look).length > 0) look = await lookWith(lastOf(look));
-  return stepsAfter(look).some(isFinal) ? lookWith({ ...lastOf(look), consistent: true }) : look;
+  const { reads, ...remembered } = ports.memory.recall(key, ports.sources.now());
+  const observeWith = (more: Partial<Remembered>) =>
+    observeCluster(ports.sources, { namespace, name }, { ...remembered, ...more });
+  let observation = await observeWith(reads === undefined ? {} : { reads });
+  if (reads !== undefined && stepsAfter(observation).length > 0) observation = await observeWith(lastOf(observation));
+  return stepsAfter(observation).some(isFinal)
+    ? observeWith({ ...lastOf(observation), consistent: true })
+    : observation;
 }
 
-function stepsAfter(look: Seen): readonly Step[] {
-  if (typeof look !== 'object' || 'denied' in look) return [];
-  const { decided } = decide(look.observed);
+function stepsAfter(observation: Seen): readonly Step[] {
+  if (typeof observation !== 'object' || 'denied' in observation) return [];
+  const { decided } = decide(observation.observed);
   return decided.kind === 'act' ? decided.steps : [];
 }
 
-const lastOf = (look: Seen): Partial<Remembered> =>
-  typeof look === 'object' && 'observed' in look ? { last: look.observed } : {};
+const lastOf = (observation: Seen): Partial<Remembered> =>
+  typeof observation === 'object' && 'observed' in observation ? { last: observation.observed } : {};
 
 /** The status says which permission is missing. The pass fails, so the queue backs off. */
 async function reportDenied(ports: Ports, key: string, { cluster, denied }: Denied): Promise<void> {
@@ -143,7 +150,7 @@ async function reportDenied(ports: Ports, key: string, { cluster, denied }: Deni
 
 function forget(ports: Ports, key: string): void {
   closeConnections(ports, ports.memory.forget(key));
-  ports.onLook(key, undefined);
+  ports.onObservation(key, undefined);
   ports.onAccess(key, undefined);
 }
 
@@ -155,14 +162,14 @@ function closeConnections({ sources }: Ports, addresses: readonly string[]): voi
   for (const address of addresses) sources.etcd.forget(address);
 }
 
-/** Resolves to the look with the new resourceVersion, which the next write to the EtcdCluster needs. */
-async function report(ports: Ports, key: string, look: Look, decided: Plan): Promise<Look> {
-  const { cluster } = look.observed;
-  const status = statusOf(look.observed, decided, ports.memory.refusal(key, decided));
+/** Resolves to the observation with the new resourceVersion, which the next write to the EtcdCluster needs. */
+async function reportCluster(ports: Ports, key: string, observation: Observation, decided: Plan): Promise<Observation> {
+  const { cluster } = observation.observed;
+  const status = statusOf(observation.observed, decided, ports.memory.refusal(key, decided));
   const written = await write(ports, key, { cluster, status, decided });
-  if (written === undefined) return look;
-  ports.memory.reported(key, look.half, written);
-  return { ...look, observed: { ...look.observed, cluster: { ...cluster, metadata: written.metadata } } };
+  if (written === undefined) return observation;
+  ports.memory.reported(key, observation.reads, written);
+  return { ...observation, observed: { ...observation.observed, cluster: { ...cluster, metadata: written.metadata } } };
 }
 
 interface Report {
@@ -177,7 +184,7 @@ interface Report {
  */
 async function write(ports: Ports, key: string, report: Report): Promise<EtcdCluster | undefined> {
   const { cluster, status, decided } = report;
-  ports.onLook(key, status);
+  ports.onObservation(key, status);
   if (decided.kind !== 'act' && same(status, cluster.status)) {
     ports.onAccess(key, undefined);
     return undefined;
@@ -215,18 +222,18 @@ function failed(ports: Ports, key: string, decided: Plan, error: unknown): void 
   const refusal = { plan: decided.reason, reason, message, degrades, isRefused: isRefusal(error) };
   const failingMs = ports.memory.failed(key, ports.sources.now(), next === 'observeAgain' ? outdatedMs : 0, refusal);
   if (next === 'observeAgain' || (next === 'retry' && error instanceof EtcdError))
-    return ports.later(key, Math.min(settledMs, Math.max(lookAgainMs, failingMs / 20)));
+    return ports.later(key, Math.min(settledMs, Math.max(observeAgainMs, failingMs / 20)));
   throw error;
 }
 
 /** If the view is still outdated after this time, the cause is another one: for example an object with this name but without our labels. */
 const outdatedMs = 2_000;
-const lookAgainMs = 200;
+const observeAgainMs = 200;
 const quickMs = 250;
 const settledMs = 5_000;
 
-/** The longer the same wait lasts, the rarer the looks. Changes in Kubernetes start a pass at once, through the watches. */
-function nextLook({ observed }: Look, decided: Plan): number {
+/** The longer the same wait lasts, the rarer the observations. Changes in Kubernetes start a pass at once, through the watches. */
+function nextPassMs({ observed }: Observation, decided: Plan): number {
   if (decided.kind === 'act') return 0;
   if (decided.kind !== 'wait') return settledMs;
   if (natureOf(decided.reason) === 'purpose')

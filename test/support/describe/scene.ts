@@ -47,7 +47,7 @@ export class Scene {
     throw new Error(`never ${reason}, but ${plan?.reason ?? ''}: ${plan?.message ?? ''}`);
   }
 
-  /** With looks often enough that no streak ends. */
+  /** With looks often enough that no timer ends. */
   async minutes(count: number): Promise<void> {
     for (let i = 0; i < count * 2; i += 1) {
       this.ground.now += 28_000;
@@ -55,7 +55,7 @@ export class Scene {
     }
   }
 
-  /** Lines of the status that change during the next looks, in which nothing happens. */
+  /** Lines of the status that change during the next observations, in which nothing happens. */
   async news(meanwhile: (i: number) => Promise<void>): Promise<readonly string[]> {
     const changed: string[] = [];
     for (let i = 0; i < 5; i += 1) {

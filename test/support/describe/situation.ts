@@ -9,7 +9,7 @@ export interface Situation {
   readonly happens: (s: Scene) => Promise<void>;
   /** The text is taken when the plan has this reason. Default: after four looks. */
   readonly until?: string;
-  /** The situation changes by itself: the next look has another status. */
+  /** The situation changes by itself: the next observation has another status. */
   readonly passes?: true;
   /** Changes in Kubernetes that must not change the status. */
   readonly meanwhile?: (s: Scene, i: number) => Promise<void>;

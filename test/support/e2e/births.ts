@@ -1,5 +1,5 @@
 // Everything that ever was of a cluster, so that it can be said that a thing was done exactly once: claims and Pods by a watch, which
-// misses none, and the IDs in the membership list by many looks.
+// misses none, and the IDs in the membership list by many observations.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { listMembers } from './etcd.ts';

@@ -4,7 +4,7 @@ import type { Restore } from '../../../src/crd/restore.ts';
 import type { Stored } from './api.ts';
 import { etcdClusters } from './kinds.ts';
 import type { Trial } from './scenario.ts';
-import { until, untilTold, type Look } from './wait.ts';
+import { until, untilTold, type Observation } from './wait.ts';
 
 /** As a user would write it: what is left out gets its default. Volumes of scenarios are small. */
 export interface Wish {
@@ -69,7 +69,7 @@ export function untilCluster<T>(
   { api, namespace }: Trial,
   name: string,
   what: string,
-  look: (cluster: Stored<EtcdCluster>) => Look<T>,
+  look: (cluster: Stored<EtcdCluster>) => Observation<T>,
 ): Promise<T> {
   const watch = (signal: AbortSignal) => api.watch(etcdClusters, { namespace, name }, signal);
   return untilTold(`${name} ${what}`, watch, ({ object }) => look(object));

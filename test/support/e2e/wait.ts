@@ -10,13 +10,13 @@ const lookAgainMs = 400;
 /** Where what is wrong may last for a moment only. */
 const lookCloselyMs = 200;
 
-/** One look: either the state has come, with what the caller wants to know of it, or what is seen instead. */
-export type Look<T> = { readonly is: T } | { readonly seen: string };
+/** One observation: either the state has come, with what the caller wants to know of it, or what is seen instead. */
+export type Observation<T> = { readonly is: T } | { readonly seen: string };
 
-/** Resolves when the state has come. A look that throws is one that saw its error; a broken promise ends the wait. */
+/** Resolves when the state has come. An observation that throws is one that saw its error; a broken promise ends the wait. */
 export async function until<T>(
   what: string,
-  look: () => Promise<Look<T>>,
+  look: () => Promise<Observation<T>>,
   seconds: number = patienceSeconds,
 ): Promise<T> {
   const deadline = Date.now() + seconds * 1000;
@@ -32,11 +32,11 @@ export async function until<T>(
 export async function untilTold<T, E>(
   what: string,
   watch: (signal: AbortSignal) => AsyncIterable<E>,
-  look: (event: E) => Look<T>,
+  look: (event: E) => Observation<T>,
   seconds: number = patienceSeconds,
 ): Promise<T> {
   const late = AbortSignal.timeout(seconds * 1000);
-  let sight: Look<T> = { seen: 'nothing' };
+  let sight: Observation<T> = { seen: 'nothing' };
   while (!late.aborted) {
     try {
       for await (const event of watch(late)) {
@@ -51,8 +51,8 @@ export async function untilTold<T, E>(
   throw missed(what, seconds, sight);
 }
 
-/** Looks for this long, and fails at the first look that sees something else than `is`. */
-export async function stays(what: string, seconds: number, look: () => Promise<Look<unknown>>): Promise<void> {
+/** Looks for this long, and fails at the first observation that sees something else than `is`. */
+export async function stays(what: string, seconds: number, look: () => Promise<Observation<unknown>>): Promise<void> {
   const end = Date.now() + seconds * 1000;
   while (Date.now() < end) {
     const sight = await look();
@@ -61,8 +61,12 @@ export async function stays(what: string, seconds: number, look: () => Promise<L
   }
 }
 
-/** Looks for as long as the work takes, and fails at the first look that sees something else than `is`. A look that throws saw nothing. */
-export async function throughout<T>(what: string, work: Promise<T>, look: () => Promise<Look<unknown>>): Promise<T> {
+/** Looks for as long as the work takes, and fails at the first observation that sees something else than `is`. An observation that throws saw nothing. */
+export async function throughout<T>(
+  what: string,
+  work: Promise<T>,
+  look: () => Promise<Observation<unknown>>,
+): Promise<T> {
   const ended = new AbortController();
   const watching = keepLooking(what, look, ended.signal);
   try {
@@ -73,7 +77,11 @@ export async function throughout<T>(what: string, work: Promise<T>, look: () => 
   }
 }
 
-async function keepLooking(what: string, look: () => Promise<Look<unknown>>, signal: AbortSignal): Promise<void> {
+async function keepLooking(
+  what: string,
+  look: () => Promise<Observation<unknown>>,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     const sight = await look().catch(() => ({ is: 'unknown' }));
     if ('seen' in sight) throw new PromiseBroken(`${what} did not hold: ${sight.seen}`);

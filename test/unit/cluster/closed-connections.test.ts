@@ -1,7 +1,7 @@
 // The operator closes its connections to a member when its Pod is deleted, before etcd ends. Otherwise gRPC would reconnect for ever.
 import { expect, test } from '@jest/globals';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
-import { reconcile, type Ports } from '../../../src/controllers/cluster/reconcile.ts';
+import { reconcileCluster, type Ports } from '../../../src/controllers/cluster/reconcile.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { settings } from '../desired/example.ts';
 import { agents } from '../../support/agents.ts';
@@ -20,10 +20,10 @@ async function settled(forgotten: string[]) {
     memory: new Memory(() => false),
     later: () => undefined,
     onDecision: () => undefined,
-    onLook: () => undefined,
+    onObservation: () => undefined,
     onAccess: () => undefined,
   };
-  const pass = () => reconcile(ports, `${at.namespace}/${at.name}`);
+  const pass = () => reconcileCluster(ports, `${at.namespace}/${at.name}`);
   await pass();
   const members = (await ground.cluster()).status?.members ?? [];
   return { ground, pass, addresses: members.map((m) => ground.kubelet.addressOf(m.name)) };

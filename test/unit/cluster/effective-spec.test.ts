@@ -1,7 +1,7 @@
 // The size that the cluster must get while the spec is invalid.
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import { wantedSize } from '../../../src/controllers/cluster/assess/wanted.ts';
 import {
@@ -17,7 +17,7 @@ import {
 } from '../../support/observed.ts';
 
 const invalid = withSpec({ size: 4 });
-const notedIn = (o: Observed) => statusOf(o, plan(o)).wantedSize;
+const notedIn = (o: Observed) => statusOf(o, planCluster(o)).wantedSize;
 
 describe('a spec that was never valid', () => {
   test('keeps the number of voters, and the status notes that number', () => {
@@ -33,9 +33,9 @@ describe('a spec that was never valid', () => {
 
   test('stops no cluster while the number of voters is unknown', () => {
     const o = observed(invalid, withoutQuorum);
-    const status = statusOf(o, plan(o));
+    const status = statusOf(o, planCluster(o));
     expect(status.wantedSize).toBeUndefined();
-    expect(plan({ ...o, cluster: { ...o.cluster, status } }).reason).not.toBe('Hibernating');
+    expect(planCluster({ ...o, cluster: { ...o.cluster, status } }).reason).not.toBe('Hibernating');
   });
 });
 

@@ -1,6 +1,6 @@
-// A look that waits for members which end is given up. Without a quorum, each of its calls would wait for its deadline.
+// An observation that waits for members which end is given up. Without a quorum, each of its calls would wait for its deadline.
 import { expect, test } from '@jest/globals';
-import { createEndBell, startClusters } from '../../../src/controllers/cluster/controller.ts';
+import { onPodEnd, startClusters } from '../../../src/controllers/cluster/controller.ts';
 import type { Etcd, Member } from '../../../src/etcd/etcd.ts';
 import { createEventRecorder } from '../../../src/kube/events.ts';
 import { monotonicClock } from '../../../src/kube/clock.ts';
@@ -92,7 +92,7 @@ test('while a Pod is missing, the operator does not wait for members that start'
 
 test('the end of a member rings once, and its deletion once more', () => {
   const rung: (string | undefined)[] = [];
-  const bell = createEndBell((_, address) => rung.push(address));
+  const bell = onPodEnd((_, address) => rung.push(address));
   const pod = { metadata: { name: 'a', uid: 'u', labels: { [labels.member]: 'a' } } };
   const status = { phase: 'Running', podIP: '10.0.0.1' };
   const ending = { metadata: { ...pod.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } };

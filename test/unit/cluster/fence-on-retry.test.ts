@@ -29,7 +29,7 @@ test('the operator does not repeat an act if the cluster has changed since the l
   await expectWhole(ground, 1);
 });
 
-/** Runs after the Kubernetes half was read. */
+/** Runs after the reads of Kubernetes was read. */
 function duringTheNextLook(ground: Ground, happens: () => Promise<void>): void {
   const { etcd } = ground;
   const status = etcd.status.bind(etcd);

@@ -29,7 +29,7 @@ async function all(ground: Ground): Promise<unknown> {
   return { objects, told, writes: kube.writes, calls: kube.calls, now };
 }
 
-/** A look of an operator that remembers nothing, and a second of everybody else. */
+/** An observation of an operator that remembers nothing, and a second of everybody else. */
 async function step(ground: Ground, i: number): Promise<void> {
   let count = i * 10;
   const random = (bytes: number) => new Uint8Array(bytes).fill((count += 1));

@@ -1,10 +1,15 @@
 // What an operator process passes on to the next one.
 import { expect, test } from '@jest/globals';
-import { looksIn, noteOf } from '../../../src/controllers/cluster/assess/running-streaks.ts';
-import type { EarlierLook } from '../../../src/controllers/cluster/observed/observed.ts';
+import { observationsIn, noteOf } from '../../../src/controllers/cluster/assess/running-timers.ts';
+import type { EarlierObservation } from '../../../src/controllers/cluster/observed/observed.ts';
 
 const now = 1_000_000;
-const look = (at: number, since: EarlierLook['since']): EarlierLook => ({ now: at, numbersAt: 5, learners: {}, since });
+const look = (at: number, since: EarlierObservation['since']): EarlierObservation => ({
+  now: at,
+  numbersAt: 5,
+  learners: {},
+  since,
+});
 const down = { 'down b1': now - 90_000, 'probes a1 b1 4': now - 20_000 };
 
 test('all streaks of clusters with a member that is down or stuck, by the clock of the next process', () => {
@@ -14,7 +19,7 @@ test('all streaks of clusters with a member that is down or stuck, by the clock 
     ['prod/grows', look(now - 1_000, { 'stuck c1': now - 5_000 })],
   ]);
   const later = 7_000_000;
-  expect([...looksIn(noteOf(looks, now), later)]).toEqual([
+  expect([...observationsIn(noteOf(looks, now), later)]).toEqual([
     [
       'prod/shop',
       {
@@ -38,5 +43,5 @@ test('nothing if Kubernetes would refuse the text', () => {
 });
 
 test.each([undefined, '', 'null', '{"prod/shop":{"down b1":"long"}}'])('the note %j says nothing', (note) => {
-  expect(looksIn(note, now).size).toBe(0);
+  expect(observationsIn(note, now).size).toBe(0);
 });

@@ -8,7 +8,7 @@ import {
 } from '../../../src/controllers/cluster/observe/join.ts';
 import { clusterLabels, peerURL } from '../../../src/controllers/cluster/desired/names.ts';
 import { labels } from '../../../src/crd/labels.ts';
-import type { KubeHalf } from '../../../src/controllers/cluster/observe/kube.ts';
+import type { KubeReads } from '../../../src/controllers/cluster/observe/kube.ts';
 import { nodeFacts } from '../../../src/controllers/cluster/observed/node.ts';
 import type { Membership } from '../../../src/controllers/cluster/observed/answer.ts';
 import type { ObjectMeta } from '../../../src/kube/objects.ts';
@@ -16,7 +16,7 @@ import { membersToAsk } from '../../../src/controllers/cluster/observe/what-to-r
 import { claim, half, membership, nameOf, namesakes, orphaned, pod, ticket, unknown } from '../../support/kube-half.ts';
 import { cluster } from '../desired/example.ts';
 
-const joined = (parts: Partial<KubeHalf>, list: Membership = unknown) =>
+const joined = (parts: Partial<KubeReads>, list: Membership = unknown) =>
   joinMembers(cluster, half(parts), { answers: {}, membership: list });
 
 describe('a member whose container is about to be created', () => {
@@ -26,7 +26,7 @@ describe('a member whose container is about to be created', () => {
     conditions: [{ type: 'PodReadyToStartContainers', status: isPrepared ? 'True' : 'False' }],
     containerStatuses: [{ ...waiting, state: { waiting: { reason: 'ContainerCreating' } } }],
   });
-  const stateOf = (parts: Partial<KubeHalf>, imagePullPolicy = 'IfNotPresent', isPrepared = true) => {
+  const stateOf = (parts: Partial<KubeReads>, imagePullPolicy = 'IfNotPresent', isPrepared = true) => {
     const spec = { nodeName: 'n', containers: [{ name: 'etcd', image, imagePullPolicy }] };
     const pods = [{ ...pod('a'), spec, status: status(isPrepared) }];
     const node = nodeFacts({ status: { images: [{ names: ['etcd@sha256:00', image] }] } }, { images: [image] });
@@ -124,7 +124,7 @@ describe('a member', () => {
     expect(asked.map(({ name }) => name)).toEqual([nameOf('a')]);
   });
 
-  test.each<[string, Partial<KubeHalf>, true | undefined]>([
+  test.each<[string, Partial<KubeReads>, true | undefined]>([
     ['with an owner is not orphaned', { pods: [pod('a')] }, undefined],
     ['without an owner is orphaned', { pods: [pod('a', undefined, orphaned)] }, true],
   ])('whose Pod is one %s', (_, parts, is) => {

@@ -25,7 +25,7 @@ async function under(walk: Walk, admit: (pod: Pod) => Pod): Promise<Ground> {
   return ground;
 }
 
-/** What the status says next, at each look. */
+/** What the status says next, at each observation. */
 async function toldUntilDone(ground: Ground, operator: Operator, walk: Walk): Promise<readonly string[]> {
   const told: string[] = [];
   const pass = async () => {

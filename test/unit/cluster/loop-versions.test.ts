@@ -1,4 +1,4 @@
-// Upgrades and downgrades: the loop against fakes. After each write the operator stops, and another one continues with an older look. The end is
+// Upgrades and downgrades: the loop against fakes. After each write the operator stops, and another one continues with an older observation. The end is
 // always the same. No member starts on data that it cannot read, and no write is lost.
 import { expect, test } from '@jest/globals';
 import { edit, identityOf } from '../../support/lifecycle.ts';

@@ -6,7 +6,7 @@ import { isInMemory } from '../../../src/controllers/cluster/assess/medium.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
 import { isOutdated } from '../../../src/controllers/cluster/assess/outdated.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { conditions } from '../../../src/controllers/cluster/report/conditions.ts';
 import { hibernate } from '../../../src/controllers/cluster/rules/birth/hibernate.ts';
 import { scale } from '../../../src/controllers/cluster/rules/members/scale.ts';
@@ -146,7 +146,7 @@ describe('replaced is', () => {
 
   test('the status is not up to date until all members have moved', () => {
     const o = observed(to('Disk'), mixed);
-    expect(conditions(o, plan(o)).find(({ type }) => type === 'UpToDate')).toMatchObject({
+    expect(conditions(o, planCluster(o)).find(({ type }) => type === 'UpToDate')).toMatchObject({
       status: 'False',
       message: expect.stringContaining(nameOf('b')),
     });
@@ -216,7 +216,7 @@ describe('a cluster is not hibernated', () => {
   test('while a member has its data in memory', () => {
     const o = observed(to('Disk'), withSpec({ size: 0 }), withStatus({ wantedSize: 3 }), mixed);
     expect(said(hibernate, o)).toBeUndefined();
-    expect(JSON.stringify(plan(o))).toContain('storage.medium');
+    expect(JSON.stringify(planCluster(o))).toContain('storage.medium');
   });
 
   test('until all members have moved', () => {

@@ -5,7 +5,7 @@ import { leavingMembers } from '../../../src/controllers/cluster/gates/leaving.t
 import { hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import { downgrade } from '../../../src/controllers/cluster/rules/members/downgrade.ts';
 import { rollout } from '../../../src/controllers/cluster/rules/change/rollout.ts';
@@ -82,7 +82,7 @@ describe('during a downgrade, members in memory only get the new image', () => {
 
   test('the status has the next version under both of its names', () => {
     const o = is(half);
-    const status = statusOf(o, plan(o));
+    const status = statusOf(o, planCluster(o));
     expect(status.rollout).toMatchObject({ next: o.cluster.spec.version, hop: o.cluster.spec.version });
   });
 
@@ -92,9 +92,9 @@ describe('during a downgrade, members in memory only get the new image', () => {
 
   test('no member counts as updated before it has the whole spec', () => {
     const o = is(larger, half);
-    expect(statusOf(o, plan(o)).rollout).toMatchObject({ next: '3.5.35', updated: 0 });
+    expect(statusOf(o, planCluster(o)).rollout).toMatchObject({ next: '3.5.35', updated: 0 });
     const other = is(half);
-    expect(statusOf(other, plan(other)).rollout).toMatchObject({ next: '3.5.35', updated: 1 });
+    expect(statusOf(other, planCluster(other)).rollout).toMatchObject({ next: '3.5.35', updated: 1 });
   });
 });
 

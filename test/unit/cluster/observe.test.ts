@@ -1,4 +1,4 @@
-// One look against fakes: its requests, and what the operator concludes from the answers of Kubernetes and etcd.
+// One observation against fakes: its requests, and what the operator concludes from the answers of Kubernetes and etcd.
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
@@ -85,9 +85,9 @@ describe('a settled look', () => {
     await ground.others.patch(claims, { ...at, name }, written);
     await ground.others.patch(configMaps, { ...at, name: ticketName(name) }, written);
     expect((await ground.others.get(pods, { ...at, name })).metadata).toMatchObject(written.metadata);
-    const { half } = (await settledOperator({ hears: true })).memory.recall('prod/shop', 0);
-    expect([half?.pods, half?.claims, half?.tickets].map((objects) => objects?.length)).toEqual([3, 3, 3]);
-    expect(JSON.stringify(half)).not.toContain('managedFields');
+    const { reads } = (await settledOperator({ hears: true })).memory.recall('prod/shop', 0);
+    expect([reads?.pods, reads?.claims, reads?.tickets].map((objects) => objects?.length)).toEqual([3, 3, 3]);
+    expect(JSON.stringify(reads)).not.toContain('managedFields');
   });
 
   test('reads no metrics of members', async () => {

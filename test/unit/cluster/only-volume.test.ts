@@ -1,7 +1,7 @@
 // A larger volume for the only voter. If its quota changes too, a member with a volume of the new size replaces the voter.
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { storageClasses } from '../../../src/kube/objects.ts';
 import { connectedTo, fates, whyTheyLeave } from '../../support/fates.ts';
 import { edit, settled } from '../../support/lifecycle.ts';
@@ -21,7 +21,7 @@ test('the only voter is replaced', () => {
   const o = only(wants('16Gi'));
   expect(fates(o)).toEqual(['shop-aaaaa Outdated']);
   expect(whyTheyLeave(o)).toMatchSnapshot();
-  expect(plan(o)).toMatchObject({ reason: 'CreatingMembers' });
+  expect(planCluster(o)).toMatchObject({ reason: 'CreatingMembers' });
 });
 
 test.each<[string, Observed, string]>([
@@ -46,7 +46,7 @@ test.each<[string, Observed, string]>([
   ],
 ])('no replacement %s', (_, o, reason) => {
   expect(fates(o)).toEqual([]);
-  expect(plan(o)).toMatchObject({ reason });
+  expect(planCluster(o)).toMatchObject({ reason });
 });
 
 test('a size that the storage driver refuses can be set back', async () => {

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
 import { inQuorumGate } from '../../../src/crd/labels.ts';
-import { reconcile, type Ports } from '../../../src/controllers/cluster/reconcile.ts';
+import { reconcileCluster, type Ports } from '../../../src/controllers/cluster/reconcile.ts';
 import { pods } from '../../../src/kube/objects.ts';
 import { settings } from '../desired/example.ts';
 import { agents } from '../../support/agents.ts';
@@ -25,12 +25,12 @@ test('clients keep their members, and a Pod that is deleted comes back', async (
     memory: new Memory(() => false),
     later: () => undefined,
     onDecision: () => undefined,
-    onLook: () => undefined,
+    onObservation: () => undefined,
     onAccess: () => undefined,
   };
   const passes = async (n: number) => {
     for (let i = 0; i < n; i += 1) {
-      await reconcile(ports, `${at.namespace}/${at.name}`);
+      await reconcileCluster(ports, `${at.namespace}/${at.name}`);
       await ground.moves();
     }
   };

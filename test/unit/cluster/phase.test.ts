@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { stalled, wait } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { plan, type Plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster, type Plan } from '../../../src/controllers/cluster/plan.ts';
 import { phaseOf } from '../../../src/controllers/cluster/report/phase.ts';
 import type { Phase } from '../../../src/crd/etcdcluster.ts';
 import { phases } from '../../../src/crd/phases.ts';
@@ -66,7 +66,7 @@ describe('the first phase that applies counts', () => {
   });
 
   test.each(causes.map(([phase], index) => [phase, index] as const))('%s', (phase, index) => {
-    const start: State = { o: observed(), plan: plan(observed()) };
+    const start: State = { o: observed(), plan: planCluster(observed()) };
     // The last cause comes first, so that a cause of the spec replaces the same field of a later phase.
     const { o, plan: decided } = causes.slice(index).reduceRight((state, [, cause]) => cause(state), start);
     expect(phaseOf(o, decided)).toBe(phase);
@@ -130,14 +130,14 @@ describe('the phase', () => {
     ['with an invalid spec', 'ActionNeeded', [withSpec({ version: '9.9.9' })]],
   ])('%s is %s', (_, phase, modifiers) => {
     const o = observed(...modifiers);
-    expect(phaseOf(o, plan(o))).toBe(phase);
+    expect(phaseOf(o, planCluster(o))).toBe(phase);
   });
 
   test('is Degraded while Kubernetes refuses an act, and Healthy during errors that end by themselves', () => {
     const o = observed();
     const failure = { reason: 'Forbidden', message: 'exceeded quota' };
-    expect(phaseOf(o, plan(o), { ...failure, degrades: true })).toBe('Degraded');
-    expect(phaseOf(o, plan(o), { ...failure, degrades: false })).toBe('Healthy');
+    expect(phaseOf(o, planCluster(o), { ...failure, degrades: true })).toBe('Degraded');
+    expect(phaseOf(o, planCluster(o), { ...failure, degrades: false })).toBe('Healthy');
   });
 
   test('is ActionNeeded when Kubernetes has refused the same act for a minute', () => {
@@ -146,7 +146,7 @@ describe('the phase', () => {
     const since = (ms: number, reason: string) => {
       const before = { kind: 'Act', reason, message: '', sinceTime: new Date(now - ms).toISOString() } as const;
       const o = observed(missing, withStatus({ plan: before }));
-      return phaseOf(o, plan(o), failure);
+      return phaseOf(o, planCluster(o), failure);
     };
     expect(since(60_000, 'CreatingPods')).toBe('ActionNeeded');
     expect(since(59_999, 'CreatingPods')).toBe('Degraded');

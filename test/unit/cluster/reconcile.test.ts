@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { EtcdError, KubeError } from '../../../src/errors.ts';
 import type { ListOptions } from '../../../src/kube/kube.ts';
 import { claims, pods } from '../../../src/kube/objects.ts';
@@ -123,26 +123,26 @@ describe('the memory', () => {
     expect((await statusOf(ground))?.plan).toMatchObject({ reason: 'Paused' });
   });
 
-  const look = { observed: observed(), half: halfOf(), asked: [] };
+  const look = { observed: observed(), reads: halfOf(), asked: [] };
 
   /** The calls of one pass. `meanwhile` runs in the middle. */
-  function pass(memory: Memory, { observed: o, half } = look, meanwhile: () => void = () => undefined): void {
+  function pass(memory: Memory, { observed: o, reads } = look, meanwhile: () => void = () => undefined): void {
     memory.recall('k', now);
-    memory.looked('k', { observed: o, half, asked: [] });
+    memory.noteObservation('k', { observed: o, reads, asked: [] });
     meanwhile();
-    memory.succeeded('k', { observed: o, half, asked: [] }, plan(o));
+    memory.succeeded('k', { observed: o, reads, asked: [] }, planCluster(o));
   }
 
   test('is kept while nothing changes', () => {
     const memory = new Memory(() => true);
     pass(memory);
-    expect(memory.recall('k', now).half).toBe(look.half);
+    expect(memory.recall('k', now).reads).toBe(look.reads);
   });
 
   test('is dropped after a change during the pass', () => {
     const memory = new Memory(() => true);
     pass(memory, look, () => void memory.noteChange('k', undefined));
-    expect(memory.recall('k', now).half).toBeUndefined();
+    expect(memory.recall('k', now).reads).toBeUndefined();
   });
 
   test('is not used while watches are broken', () => {
@@ -150,13 +150,13 @@ describe('the memory', () => {
     const memory = new Memory(() => alive);
     pass(memory);
     alive = false;
-    expect(memory.recall('k', now).half).toBeUndefined();
+    expect(memory.recall('k', now).reads).toBeUndefined();
   });
 
   test('is dropped after an act', () => {
     const memory = new Memory(() => true);
     pass(memory, { ...look, observed: observed(withSpec({ size: 5 })) });
-    expect(memory.recall('k', now).half).toBeUndefined();
+    expect(memory.recall('k', now).reads).toBeUndefined();
   });
 
   test('of the last look ends after a minute', () => {
@@ -169,7 +169,7 @@ describe('the memory', () => {
   test('ignores the own write of the status', () => {
     const memory = new Memory(() => true);
     pass(memory, look, () =>
-      memory.reported('k', look.half, { ...look.half.cluster, metadata: { resourceVersion: '7' } }),
+      memory.reported('k', look.reads, { ...look.reads.cluster, metadata: { resourceVersion: '7' } }),
     );
     expect([memory.noteChange('k', '7'), memory.noteChange('k', '8')]).toEqual([false, true]);
   });

@@ -1,7 +1,7 @@
 // Refusals of Kubernetes or etcd: the status shows them steadily, and the operator tries again more and more rarely.
 import { describe, expect, test } from '@jest/globals';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
-import { reconcile, type Ports } from '../../../src/controllers/cluster/reconcile.ts';
+import { reconcileCluster, type Ports } from '../../../src/controllers/cluster/reconcile.ts';
 import { annotations as notes, labels } from '../../../src/crd/labels.ts';
 import { EtcdError, KubeError } from '../../../src/errors.ts';
 import type { Etcd } from '../../../src/etcd/etcd.ts';
@@ -34,10 +34,10 @@ class Watched {
       memory: this.memory,
       later: (_, ms) => (next = ms),
       onDecision: () => undefined,
-      onLook: () => undefined,
+      onObservation: () => undefined,
       onAccess: () => undefined,
     };
-    await reconcile(ports, key).catch((error: unknown) => this.errors.push(error));
+    await reconcileCluster(ports, key).catch((error: unknown) => this.errors.push(error));
     return next;
   }
 }

@@ -1,7 +1,7 @@
 // The status of a hibernated cluster: no member runs, and that is no problem.
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import {
   claim,
@@ -24,7 +24,7 @@ const allSleep: Modifier = (o) => asleep(withoutQuorum(members(sleeper('a'), sle
 const former = member('q', latched({ removed: 'Scaled' }), ticket('none'), noPod());
 
 function conditionsOf(o: Observed, failure?: Parameters<typeof statusOf>[2]): Record<string, string> {
-  const found = statusOf(o, plan(o), failure).conditions ?? [];
+  const found = statusOf(o, planCluster(o), failure).conditions ?? [];
   return Object.fromEntries(found.map(({ type, status, reason }) => [type, `${status} ${reason}`]));
 }
 
@@ -48,7 +48,7 @@ describe('hibernated', () => {
   });
 
   test('the cluster tolerates no failure, and 0 of 0 members are ready', () => {
-    expect(statusOf(observed(allSleep), plan(observed(allSleep)))).toMatchObject({
+    expect(statusOf(observed(allSleep), planCluster(observed(allSleep)))).toMatchObject({
       size: 3,
       wantedSize: 0,
       readyMembers: 0,

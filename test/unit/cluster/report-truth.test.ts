@@ -4,7 +4,7 @@ import { eventOf, forbidden, isNews, type Failure } from '../../../src/controlle
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { stalled } from '../../../src/controllers/cluster/gates/rule.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import {
   claim,
   down,
@@ -28,7 +28,7 @@ import {
 } from '../../support/observed.ts';
 import { membersIn } from '../../support/wording.ts';
 
-const statusFor = (o: Observed, failure?: Failure) => statusOf(o, plan(o), failure);
+const statusFor = (o: Observed, failure?: Failure) => statusOf(o, planCluster(o), failure);
 
 const find = (o: Observed, type: string, failure?: Failure) =>
   statusFor(o, failure).conditions?.find((c) => c.type === type);
@@ -110,7 +110,7 @@ describe('Stalled', () => {
 
   test('is False during an act, but names the problem that needs a person', () => {
     const o = threeWithC(noPod(), claim({}));
-    const decided = { ...plan(o), held: [stalled('NoSpace', 'The database is full.')] };
+    const decided = { ...planCluster(o), held: [stalled('NoSpace', 'The database is full.')] };
     const { phase, conditions } = statusOf(o, decided);
     expect(phase).toBe('ActionNeeded');
     expect(conditions?.find(({ type }) => type === 'Stalled')).toMatchObject({
@@ -163,7 +163,7 @@ test('the plan says only once what a replacement lacks', () => {
     claimGone: true as const,
   };
   const o = observed(members(member('a', voter()), member('b', voter()), gone, member('d')));
-  expect(plan(o).held).toMatchObject([{ reason: 'WaitingForMembers' }]);
+  expect(planCluster(o).held).toMatchObject([{ reason: 'WaitingForMembers' }]);
   expect(statusFor(o).plan).toMatchObject({ reason: 'WaitingForReplacement' });
   expect(statusFor(o).plan).not.toHaveProperty('also');
 });
@@ -174,7 +174,7 @@ describe('a refusal', () => {
 
   test('is in the plan, and in Degraded with the unhealthy members', () => {
     expect(statusFor(o, failure).plan).toMatchObject({
-      reason: plan(o).reason,
+      reason: planCluster(o).reason,
       message: expect.stringContaining(failure.message),
     });
     expect(conditionOf(o, 'Degraded', failure)).toBe('True Forbidden');
@@ -183,7 +183,7 @@ describe('a refusal', () => {
 
   test('that lasts for a minute needs a person', () => {
     const sinceTime = '2025-12-31T23:59:00Z';
-    const long = withStatus({ plan: { kind: 'Act', reason: plan(o).reason, message: '', sinceTime } })(o);
+    const long = withStatus({ plan: { kind: 'Act', reason: planCluster(o).reason, message: '', sinceTime } })(o);
     const headline = ['Ready', 'Reconciling', 'Stalled'].map((type) => conditionOf(long, type, failure).split(' ')[0]);
     expect(headline).toEqual(['False', 'False', 'True']);
     expect(conditionOf(o, 'Stalled', failure)).toMatch(/^False/);
@@ -210,8 +210,11 @@ describe('a refusal', () => {
   test('is an Event, once', () => {
     const [before, now] = [statusFor(o), statusFor(o, failure)];
     expect([isNews(before, now), isNews(now, now), isNews(now, before)]).toEqual([true, false, false]);
-    expect(eventOf(now, plan(o))).toMatchObject({ type: 'Warning', message: expect.stringContaining('forbidden') });
-    expect(eventOf(before, plan(o))).toMatchObject({ type: 'Normal' });
+    expect(eventOf(now, planCluster(o))).toMatchObject({
+      type: 'Warning',
+      message: expect.stringContaining('forbidden'),
+    });
+    expect(eventOf(before, planCluster(o))).toMatchObject({ type: 'Normal' });
   });
 });
 

@@ -1,7 +1,7 @@
 // The status that people and tools read: conditions as in kstatus, steady numbers, and fields that never change.
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
-import { plan, type Plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster, type Plan } from '../../../src/controllers/cluster/plan.ts';
 import { bytes } from '../../../src/values/quantity.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import { reasons } from '../../../src/crd/reasons.ts';
@@ -35,7 +35,7 @@ const acting = withHeld(
 const waiting = withHeld(wait('WaitingForMembers', 'Waiting for b.'));
 const paused = withHeld(wait('Paused', 'Paused.'));
 const stuck = withHeld(stalled('NameTaken', 'Rename it.'));
-const settled = plan(observed());
+const settled = planCluster(observed());
 
 function condition(o: Observed, decided: Plan, type: string) {
   const found = statusOf(o, decided).conditions?.find((c) => c.type === type);
@@ -101,19 +101,19 @@ describe('Available', () => {
       'AuthenticationOn',
     ],
   ])('is %s', (_, o, status, reason) => {
-    expect(condition(o, plan(o), 'Available')).toMatchObject({ status, reason });
+    expect(condition(o, planCluster(o), 'Available')).toMatchObject({ status, reason });
   });
 });
 
 describe('Degraded', () => {
   test('names unhealthy members, and `status.members` says why', () => {
     const o = observed(members(member('a', voter()), member('b', voter()), member('c', voter(), down('OOMKilled'))));
-    expect(condition(o, plan(o), 'Degraded')).toEqual({
+    expect(condition(o, planCluster(o), 'Degraded')).toEqual({
       status: 'True',
       reason: 'MembersUnhealthy',
       message: `Not healthy: ${nameOf('c')}.`,
     });
-    expect(statusOf(o, plan(o)).members?.[2]).toMatchObject({
+    expect(statusOf(o, planCluster(o)).members?.[2]).toMatchObject({
       name: nameOf('c'),
       healthy: false,
       message: 'OOMKilled',
@@ -134,7 +134,7 @@ describe('Degraded', () => {
 test('while a change waits for its window, the cluster is Ready and not UpToDate, and the plan has the time', () => {
   const maintenance = { windows: [{ schedule: '0 2 * * *', duration: '1h' }] };
   const o = observed(withSpec({ resources: { requests: { cpu: '1' } }, maintenance }));
-  const decided = plan(o);
+  const decided = planCluster(o);
   const is = (type: string) => [condition(o, decided, type)?.status, condition(o, decided, type)?.reason].join(' ');
   expect(['Ready', 'Reconciling', 'Stalled', 'UpToDate'].map(is)).toEqual([
     'True WaitingForWindow',
@@ -148,17 +148,17 @@ test('while a change waits for its window, the cluster is Ready and not UpToDate
 
 test('without a change, a closed window is no reason to wait', () => {
   const maintenance = { windows: [{ schedule: '0 2 * * *', duration: '1h' }] };
-  expect(plan(observed(withSpec({ maintenance })))).toMatchObject({ kind: 'settled', reason: 'Settled' });
+  expect(planCluster(observed(withSpec({ maintenance })))).toMatchObject({ kind: 'settled', reason: 'Settled' });
 });
 
 test('UpToDate is False for members with an older spec', () => {
   const o = observed(withSpec({ resources: { requests: { cpu: '1' } } }));
-  expect(condition(o, plan(o), 'UpToDate')).toMatchObject({ status: 'False', reason: 'EarlierSpec' });
+  expect(condition(o, planCluster(o), 'UpToDate')).toMatchObject({ status: 'False', reason: 'EarlierSpec' });
 });
 
 test('UpToDate is False until the last member has restarted with its new image, and no EtcdOperation is the reason', () => {
   const o = observed(members(member('a'), member('b'), member('c', pod({ changing: true }))));
-  expect(condition(o, plan(o), 'UpToDate')).toEqual({
+  expect(condition(o, planCluster(o), 'UpToDate')).toEqual({
     status: 'False',
     reason: 'RollingOut',
     message: expect.stringContaining('shop-ccccc'),
@@ -191,7 +191,11 @@ describe('times', () => {
       members(member('a', voter()), member('b', voter(), down()), member('c', voter())),
       withStatus({ members: before }),
     );
-    expect(statusOf(o, plan(o)).members?.map((m) => m.sinceTime)).toEqual([earlier, '2026-01-01T00:00:00Z', earlier]);
+    expect(statusOf(o, planCluster(o)).members?.map((m) => m.sinceTime)).toEqual([
+      earlier,
+      '2026-01-01T00:00:00Z',
+      earlier,
+    ]);
   });
 });
 
@@ -285,13 +289,13 @@ describe('what is written once', () => {
     const startTime = '2026-01-01T00:00:00Z';
     const bootstrap = { ...firstMembers, token: 't0', size: 1, members: ['shop-qqqqq'], startTime };
     const o = observed(withStatus({ clusterID: 'c0', bootstrap }));
-    const recording = plan(observed(unborn, (u) => ({ ...u, services: observed().services })));
+    const recording = planCluster(observed(unborn, (u) => ({ ...u, services: observed().services })));
     expect(statusOf(o, recording)).toMatchObject({ clusterID: 'c0', bootstrap });
   });
 
   test('the plan that chooses the first members writes bootstrap and the step', () => {
     const o = observed(unborn, (u) => ({ ...u, services: observed().services }));
-    const found = statusOf(o, plan(o));
+    const found = statusOf(o, planCluster(o));
     expect(found.bootstrap?.members).toEqual(['v', 'w', 'x'].map(nameOf));
     expect(found.step).toMatchObject({ kind: 'RecordBootstrap', target: ['v', 'w', 'x'].map(nameOf).join() });
   });
@@ -307,7 +311,7 @@ test('members, leader and the number of failures that the cluster tolerates', ()
       member('e'),
     ),
   );
-  expect(statusOf(o, plan(o))).toMatchObject({
+  expect(statusOf(o, planCluster(o))).toMatchObject({
     leader: nameOf('a'),
     size: 3,
     readyMembers: 2,

@@ -1,7 +1,7 @@
 // Members have PVCs, and the spec says Memory: the operator took over old PVCs, or an older CRD accepted the edit.
 import { expect, test } from '@jest/globals';
 import { whyDataGone } from '../../../src/controllers/cluster/assess/data.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { pods } from '../../../src/controllers/cluster/rules/birth/pods.ts';
 import { down, member, members, noPod, observed, voter, withSpec, withoutQuorum } from '../../support/observed.ts';
 
@@ -25,7 +25,7 @@ test('the status says that the spec is invalid', () => {
     withSpec({ storage: { medium: 'Memory' } }),
     members(...stopped.slice(1), member('a', voter(), down())),
   );
-  const told = plan(o);
+  const told = planCluster(o);
   expect([told.reason, ...told.held.map(({ reason }) => reason)]).toContain('InvalidSpec');
   expect(JSON.stringify(told)).toContain('storage.medium can be changed only with storage.updatePolicy Replace');
 });

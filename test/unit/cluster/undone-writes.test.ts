@@ -1,6 +1,6 @@
 // Another tool undoes the same write again and again: the status says so, and the operator backs off.
 import { expect, test } from '@jest/globals';
-import { reconcile } from '../../../src/controllers/cluster/reconcile.ts';
+import { reconcileCluster } from '../../../src/controllers/cluster/reconcile.ts';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
 import { services } from '../../../src/kube/objects.ts';
 import { settings } from '../desired/example.ts';
@@ -25,10 +25,10 @@ async function fight(ground: Ground, passes: number, isTurn: (pass: number) => b
       memory,
       later: () => undefined,
       onDecision: () => undefined,
-      onLook: () => undefined,
+      onObservation: () => undefined,
       onAccess: () => undefined,
     };
-    await reconcile(ports, `${at.namespace}/${at.name}`).catch((error: unknown) => errors.push(error));
+    await reconcileCluster(ports, `${at.namespace}/${at.name}`).catch((error: unknown) => errors.push(error));
   }
   return errors;
 }

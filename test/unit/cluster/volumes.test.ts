@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { ClaimFacts } from '../../../src/controllers/cluster/observed/claim.ts';
 import { isOutdated } from '../../../src/controllers/cluster/assess/outdated.ts';
-import { plan } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { conditions } from '../../../src/controllers/cluster/report/conditions.ts';
 import { rollout } from '../../../src/controllers/cluster/rules/change/rollout.ts';
 import { pods } from '../../../src/controllers/cluster/rules/birth/pods.ts';
@@ -130,7 +130,7 @@ describe('the restart for a larger quota', () => {
 
   test('waits until every volume has grown', () => {
     const growing = members(onVolume('a', asked('16Gi')), onVolume('b', sized('16Gi')), onVolume('c', sized('16Gi')));
-    expect(plan(observed(wants('16Gi'), classesAre({ standard: true }), growing))).toMatchObject({
+    expect(planCluster(observed(wants('16Gi'), classesAre({ standard: true }), growing))).toMatchObject({
       kind: 'wait',
       reason: 'WaitingForVolume',
     });
@@ -138,32 +138,34 @@ describe('the restart for a larger quota', () => {
 
   test('does not wait for a volume that cannot grow', () => {
     const o = observed(wants('16Gi'), classesAre({ standard: false }), one);
-    expect(plan(o)).toMatchObject({ reason: 'RestartingMember', held: [{ reason: 'VolumesCannotChange' }] });
+    expect(planCluster(o)).toMatchObject({ reason: 'RestartingMember', held: [{ reason: 'VolumesCannotChange' }] });
   });
 
   test('does not wait for a request that Kubernetes refuses', () => {
     const o = observed(wants('16Gi'), one);
-    expect(plan(o)).toMatchObject({ reason: 'GrowingVolume' });
+    expect(planCluster(o)).toMatchObject({ reason: 'GrowingVolume' });
     const refused = { ...o, refused: { plan: 'GrowingVolume', message: 'exceeded quota' } };
     const next = expect.stringContaining('exceeded quota');
     const held = [{ reason: 'GrowingVolume', next, action: expect.any(String) }];
-    expect(plan(refused)).toMatchObject({ reason: 'RestartingMember', held });
+    expect(planCluster(refused)).toMatchObject({ reason: 'RestartingMember', held });
   });
 
   test('volumes grow while the alarm NOSPACE is on', () => {
     const full = three(running({ alarms: [{ type: 'NOSPACE' }], activePeers: ['a1', 'b1', 'c1'] }));
     const o = observed(wants('16Gi'), classesAre({ standard: true }), full);
-    expect(plan(o)).toMatchObject({ reason: 'GrowingVolume', held: [{ reason: 'FreeingSpace' }] });
+    expect(planCluster(o)).toMatchObject({ reason: 'GrowingVolume', held: [{ reason: 'FreeingSpace' }] });
   });
 
   test('members get the larger quota while the alarm NOSPACE is on', () => {
     const full = three(sized('16Gi'), running({ alarms: [{ type: 'NOSPACE' }], activePeers: ['a1', 'b1', 'c1'] }));
     const o = observed(wants('16Gi'), classesAre({ standard: true }), full);
-    expect(plan(o)).toMatchObject({ reason: 'RestartingMember', held: [{ reason: 'FreeingSpace' }] });
+    expect(planCluster(o)).toMatchObject({ reason: 'RestartingMember', held: [{ reason: 'FreeingSpace' }] });
   });
 
   test('an invalid spec stops growth', () => {
-    expect(plan(observed(wants('16Gi'), withSpec({ size: 2 }), three()))).toMatchObject({ reason: 'InvalidSpec' });
+    expect(planCluster(observed(wants('16Gi'), withSpec({ size: 2 }), three()))).toMatchObject({
+      reason: 'InvalidSpec',
+    });
   });
 });
 
@@ -288,7 +290,7 @@ describe('replaced by a member on another volume is', () => {
 });
 
 describe('the status', () => {
-  const upToDate = (o: Observed) => conditions(o, plan(o)).find(({ type }) => type === 'UpToDate');
+  const upToDate = (o: Observed) => conditions(o, planCluster(o)).find(({ type }) => type === 'UpToDate');
 
   test.each<[string, Observed]>([
     [

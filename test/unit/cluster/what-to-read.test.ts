@@ -1,4 +1,4 @@
-// What a look reads in addition to the labelled objects and the answers of members. Each read costs a request at every look.
+// What an observation reads in addition to the labelled objects and the answers of members. Each read costs a request at every observation.
 import { describe, expect, test } from '@jest/globals';
 import {
   aroundToRead,

@@ -16,9 +16,9 @@ test('quorum is more than half', () => {
 
 describe('a promotion', () => {
   test.each(all.filter(({ voters }) => voters > 1))('of one more beside $healthy of $voters', (w) => {
-    const survivesNewcomer = w.healthy >= quorum(w.voters + 1);
+    const survivesNewMember = w.healthy >= quorum(w.voters + 1);
     const survivesOneMore = w.healthy + 1 - 1 >= quorum(w.voters + 1);
-    expect(mayPromote(w)).toBe(survivesNewcomer && survivesOneMore);
+    expect(mayPromote(w)).toBe(survivesNewMember && survivesOneMore);
   });
 
   test('of a second voter is allowed, for nothing else leads to three', () => {

@@ -10,7 +10,7 @@ import { all, edit } from '../../support/lifecycle.ts';
 import { untilSettled } from '../../support/loop-end.ts';
 import type { SpecChanges } from '../desired/example.ts';
 
-/** A settled cluster, the last look of the operator, and the object after the edit. */
+/** A settled cluster, the last observation of the operator, and the object after the edit. */
 async function edited(spec: SpecChanges, changes: object) {
   const scene = new Scene();
   const fast = { metadata: { name: 'fast' }, provisioner: 'test', allowVolumeExpansion: true };

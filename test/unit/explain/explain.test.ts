@@ -1,7 +1,7 @@
 // The explanation of an observation: the plan, its steps, the answer of each rule, the conditions and the members.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { plan, rules } from '../../../src/controllers/cluster/plan.ts';
+import { planCluster, rules } from '../../../src/controllers/cluster/plan.ts';
 import { wait, waitUntil } from '../../../src/controllers/cluster/gates/rule.ts';
 import { dumpOf, readDump } from '../../../src/explain/dump.ts';
 import { explain, explainPlan } from '../../../src/explain/explain.ts';
@@ -78,7 +78,7 @@ describe('the plan', () => {
     ['without quorum', [withoutQuorum]],
   ])('%s is the one of the operator, in the same words', (_, modifiers) => {
     const o = observed(...modifiers);
-    const { kind, reason, message } = plan(o);
+    const { kind, reason, message } = planCluster(o);
     const [headline, words] = section(explained(o), 'Plan');
     expect(headline).toBe(`${kind[0]?.toUpperCase() ?? ''}${kind.slice(1)} ${reason}`);
     expect(words).toBe(message);

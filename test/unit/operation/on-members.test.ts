@@ -1,4 +1,4 @@
-// Operations on members that run: Defragment and MoveLeader. What cannot begin at the first look never begins.
+// Operations on members that run: Defragment and MoveLeader. What cannot begin at the first observation never begins.
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdCluster, EtcdClusterStatus, PlanStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationSpec, EtcdOperationStatus } from '../../../src/crd/etcdoperation.ts';

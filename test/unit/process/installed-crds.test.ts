@@ -28,7 +28,7 @@ function ground(...installed: readonly Definition[]) {
   const said: string[] = [];
   const counts: number[] = [];
   const say = (level: string, why: string) => said.push(`${level}: ${why}`);
-  const kinds = new InstalledCRDs({ kube, clock, say, onLook: (lacking) => counts.push(lacking) });
+  const kinds = new InstalledCRDs({ kube, clock, say, onObservation: (lacking) => counts.push(lacking) });
   const install = async (...all: readonly Definition[]) => {
     for (const each of all) await kube.asOther().create(definitions, each);
   };

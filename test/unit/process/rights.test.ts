@@ -209,7 +209,7 @@ async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly
   ];
   const leased = new NamespaceLeases({ kube, clock, namespaces: [], installation: 'a/b', onOther: () => undefined });
   const leader = lead({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', onStarted: () => undefined });
-  const crds = new InstalledCRDs({ kube, clock, say: () => undefined, onLook: () => undefined });
+  const crds = new InstalledCRDs({ kube, clock, say: () => undefined, onObservation: () => undefined });
   const checking = crds.allowWork(stopping.signal);
   for (let n = 0; n < 2; n += 1) {
     events.record(

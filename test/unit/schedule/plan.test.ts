@@ -1,4 +1,4 @@
-// What a schedule does at a look: which run is due, and which snapshots are deleted.
+// What a schedule does at an observation: which run is due, and which snapshots are deleted.
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../src/crd/etcdsnapshot.ts';
 import type { EtcdSnapshotScheduleSpec, EtcdSnapshotScheduleStatus } from '../../../src/crd/etcdsnapshotschedule.ts';

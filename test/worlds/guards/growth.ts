@@ -1,4 +1,4 @@
-// Guards of newcomers and learners.
+// Guards of new members and learners.
 import { edit, found, foundIn, tested, type Guard } from './guard.ts';
 
 const arithmetic = 'src/etcd/quorum.ts';

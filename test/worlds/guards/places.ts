@@ -1,6 +1,6 @@
 // Where guards are missed: enough worlds for each, few enough to walk through them once for every guard.
 import { births, cold, differing, full, mixed, old, outdated, quorumless, restores, standing } from '../enumerate.ts';
-import { newcomer } from '../conditions.ts';
+import { memberWithClaim } from '../conditions.ts';
 import { midPoints } from '../hops.ts';
 import { deciding } from '../quorum-lost.ts';
 import { replacing } from '../replacement.ts';
@@ -69,7 +69,7 @@ export const places = {
   *narrow(): Generator<World> {
     for (const w of outdated(1, 1, { isNarrow: true })) {
       yield w;
-      yield* losingPods({ ...w, members: [...w.members, { ...newcomer(1), pod: 'pending' }] });
+      yield* losingPods({ ...w, members: [...w.members, { ...memberWithClaim(1), pod: 'pending' }] });
     }
   },
   /** Members go from http to https or back, and get other CAs. */

@@ -36,7 +36,7 @@ process.stdout.write(JSON.stringify(await walk(task)));
 async function walk({ in: place, sentence }: Task): Promise<Walked> {
   // Only now, so that they come through the hook.
   const { Explorer } = await import('../explore.ts');
-  const { plan } = await import('../../../src/controllers/cluster/plan.ts');
+  const { planCluster: plan } = await import('../../../src/controllers/cluster/plan.ts');
   const { places } = await import('./places.ts');
   const explorer = new Explorer(plan, Infinity);
   for (const world of places[place]()) {

@@ -11,9 +11,9 @@
 // Whose report counts, and why: docs/decisions/0006-when-a-member-is-connected.md
 import { quorum } from '../../../etcd/quorum.ts';
 import type { Member } from '../observed/member.ts';
-import type { Observed, Streak } from '../observed/observed.ts';
+import type { Observed, Timer } from '../observed/observed.ts';
 import { answerOf, healthyVoters, isHealthy, isVoter, leaderOf } from './members.ts';
-import { idOf, misjudgedStreak, probesStreak, seenFor, unprovenStreak } from './streaks.ts';
+import { idOf, misjudgedTimer, probesTimer, seenFor, unprovenTimer } from './timers.ts';
 
 /** After a failed probe the next result comes within 5 s. */
 const standsMs = 10_000;
@@ -49,7 +49,7 @@ function isLedBy(m: Member, leader: Member): boolean {
 export function isDisconnected(o: Observed, m: Member, peer: Member): boolean | undefined {
   if (answerOf(m)?.activePeers === undefined) return undefined;
   if (isProven(o, m, peer)) return false;
-  return !reportsConnection(m, peer) || seenFor(o, unprovenStreak(m, peer), unprovenMs);
+  return !reportsConnection(m, peer) || seenFor(o, unprovenTimer(m, peer), unprovenMs);
 }
 
 /** The probes decide within two minutes. */
@@ -60,7 +60,7 @@ export const isUndecided = (o: Observed, m: Member, peer: Member): boolean =>
   isDisconnected(o, m, peer) === false;
 
 /** The states of connections that the operator times. */
-export const timedConnections = (o: Observed): readonly Streak[] => [
+export const timedConnections = (o: Observed): readonly Timer[] => [
   ...o.members.filter(isVoter).flatMap((m) => o.members.flatMap((peer) => timedProbes(o, m, peer))),
   ...misjudged(o),
 ];
@@ -70,26 +70,26 @@ const misjudgedMs = 2_000;
 
 /** The leader has taken this healthy voter for inactive for longer than a start takes. */
 export const leaderMisjudges = (o: Observed, leader: Member, peer: Member, ms = misjudgedMs): boolean =>
-  seenFor(o, misjudgedStreak(leader, peer), ms);
+  seenFor(o, misjudgedTimer(leader, peer), ms);
 
-function misjudged(o: Observed): readonly Streak[] {
+function misjudged(o: Observed): readonly Timer[] {
   const leader = leaderOf(o);
   if (leader === undefined || answerOf(leader)?.activePeers === undefined) return [];
   return healthyVoters(o).flatMap((m) =>
-    m === leader || reportsConnection(leader, m) ? [] : [misjudgedStreak(leader, m)],
+    m === leader || reportsConnection(leader, m) ? [] : [misjudgedTimer(leader, m)],
   );
 }
 
-function timedProbes(o: Observed, m: Member, peer: Member): readonly Streak[] {
+function timedProbes(o: Observed, m: Member, peer: Member): readonly Timer[] {
   const count = countOf(m, peer);
   if (count === undefined) return [];
-  const standing = [probesStreak(m, peer, count)];
-  return peer.answer.reachable || isProven(o, m, peer) ? standing : [...standing, unprovenStreak(m, peer)];
+  const standing = [probesTimer(m, peer, count)];
+  return peer.answer.reachable || isProven(o, m, peer) ? standing : [...standing, unprovenTimer(m, peer)];
 }
 
 function isProven(o: Observed, m: Member, peer: Member): boolean {
   const count = countOf(m, peer);
-  return count !== undefined && seenFor(o, probesStreak(m, peer, count), standsMs);
+  return count !== undefined && seenFor(o, probesTimer(m, peer, count), standsMs);
 }
 
 /** As the member reports it, right or wrong. */

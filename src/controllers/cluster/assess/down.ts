@@ -1,4 +1,4 @@
-// Whether a member is down, by all that one look shows. For how long, streaks.ts says. Pure.
+// Whether a member is down, by all that one observation shows. For how long, timers.ts says. Pure.
 import { defragmentsAtStart } from '../../../etcd/arguments.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -8,7 +8,7 @@ import { isInconsistent } from './data.ts';
 import { healthyVoters, isHealthy, isLearner, isOnDeadNode, isVoter, lagOf } from './members.ts';
 import { hasSameSpec, isOutdated, membersBehind } from './outdated.ts';
 import { isDefragmenting } from './space.ts';
-import { downStreak, seenFor, seenSince, stuckStreak, unstartedStreak } from './streaks.ts';
+import { downTimer, seenFor, seenSince, stuckTimer, unstartedTimer } from './timers.ts';
 
 /**
  * The Pod or its node is visibly down, and no healthy voter is connected to the member. The spec is not the cause. That
@@ -72,7 +72,7 @@ const wasStopped = ({ container }: PodFacts): boolean => container.end?.code ===
 
 /** For longer than scheduling, attaching a volume and pulling an image usually take. */
 export const specFailsToStart = (o: Observed, m: Member): boolean =>
-  specNeverRan(o, m) && seenFor(o, unstartedStreak(m), unstartedMs);
+  specNeverRan(o, m) && seenFor(o, unstartedTimer(m), unstartedMs);
 
 export const isReturning = (o: Observed, m: Member): boolean =>
   isVoter(m) && m.pod !== undefined && !isHealthy(m) && !isOutdated(o, m) && isRollingOut(o, m);
@@ -83,7 +83,7 @@ const isRollingOut = (o: Observed, m: Member): boolean =>
 
 /** Only for as long as a restart usually takes. */
 export const isRestarting = (o: Observed, m: Member): boolean =>
-  isReturning(o, m) && !seenFor(o, unstartedStreak(m), unstartedMs);
+  isReturning(o, m) && !seenFor(o, unstartedTimer(m), unstartedMs);
 
 const unstartedMs = 20_000;
 
@@ -95,7 +95,7 @@ export const isBlamedOnSpec = (o: Observed, m: Member): boolean =>
  * The member was down before its Pod was created, for longer than a restart takes. So the new spec is not the cause.
  */
 function wasDownBefore(o: Observed, m: Member): boolean {
-  const since = seenSince(o, downStreak(m));
+  const since = seenSince(o, downTimer(m));
   return since !== undefined && (m.pod?.createdAt ?? o.now) - since >= longerThanRestartMs;
 }
 
@@ -111,7 +111,7 @@ export const caughtUp = 300;
 /** For a large database, the raft snapshot of the leader takes minutes. Until its end, the learner has no data. */
 const isCopying = ({ answer }: Member): boolean => !answer.reachable && answer.copying === true;
 
-/** The learner is far behind, and no nearer than at the last look. Or it does not answer. */
+/** The learner is far behind, and no nearer than at the last observation. Or it does not answer. */
 export const isStuck = (o: Observed, m: Member): boolean =>
   isLearner(m) && !crashesOnSpec(o, m) && !isCopying(m) && isNoNearer(o, m);
 
@@ -128,6 +128,6 @@ export const isSilent = (m: Member): boolean =>
 
 /** The learner waits for its own announcement, and no longer than is usual. That can outlast the shortest `recovery.replaceAfter`. */
 export const isAnnouncing = (o: Observed, m: Member): boolean =>
-  !m.answer.reachable && m.answer.announcing === true && !seenFor(o, stuckStreak(m), announcingMs);
+  !m.answer.reachable && m.answer.announcing === true && !seenFor(o, stuckTimer(m), announcingMs);
 
 const announcingMs = 30_000;

@@ -60,9 +60,9 @@ const isMadeByUs = (m: Member): boolean =>
 
 /**
  * The operator created this member, and etcd does not know it yet. Without PVC and Pod only a ticket is left, which is
- * no newcomer.
+ * no new member.
  */
-export const isNewcomer = (o: Observed, m: Member): boolean =>
+export const isNewMember = (o: Observed, m: Member): boolean =>
   o.membership.known && m.listed === undefined && !wasKnown(m) && isMadeByUs(m);
 
 /** etcd knew this member and has removed it. A removed member never comes back. */

@@ -76,7 +76,7 @@ export function hasSnapshot(o: Observed, m: Member): boolean {
 
 const snapshotKey = (m: Member): string => `${m.listed?.id ?? ''} ${clusterVersionOf(m) ?? ''}`;
 
-/** What the next look compares with. The count starts at 0 when the process restarts, so the lowest count is kept. */
+/** What the next observation compares with. The count starts at 0 when the process restarts, so the lowest count is kept. */
 export function snapshotsSeen(o: Observed): Readonly<Record<string, number>> {
   const counts = voters(o).flatMap((m): [string, number][] => {
     const now = answerOf(m)?.raftSnapshots;

@@ -11,10 +11,10 @@ import { bytes, wholeQuantity } from '../../../values/quantity.ts';
 import type { ClaimFacts } from '../observed/claim.ts';
 import type { Member } from '../observed/member.ts';
 import type { NodeFacts } from '../observed/node.ts';
-import type { Observed, Streak } from '../observed/observed.ts';
+import type { Observed, Timer } from '../observed/observed.ts';
 import { isAuthOn } from './auth.ts';
 import { mediumOf, mediumOfNew, whyOtherMedium, type Medium } from './medium.ts';
-import { fileSystemStreak, growingStreak, seenFor } from './streaks.ts';
+import { fileSystemTimer, growingTimer, seenFor } from './timers.ts';
 
 /**
  * The spec as it applies to this member, or to a new member. A new size applies once the volume of the member has that
@@ -76,7 +76,7 @@ const fileSystemMs = 180_000;
 export const awaitsKubelet = (o: Observed, m: Member): boolean =>
   awaitsNewPod(m) && !o.members.some((each) => isOfSameClass(each, m) && hasWaited(o, each));
 
-const hasWaited = (o: Observed, m: Member): boolean => awaitsNewPod(m) && seenFor(o, fileSystemStreak(m), fileSystemMs);
+const hasWaited = (o: Observed, m: Member): boolean => awaitsNewPod(m) && seenFor(o, fileSystemTimer(m), fileSystemMs);
 
 const isOfSameClass = (a: Member, b: Member): boolean => a.claim?.storageClassName === b.claim?.storageClassName;
 
@@ -88,9 +88,9 @@ export function canGrow(o: Observed, m: Member): boolean {
 }
 
 /** What the operator measures the time of: growth that lasts too long is given up. */
-export function volumeStreaks(m: Member): readonly Streak[] {
+export function volumeTimers(m: Member): readonly Timer[] {
   const { requested = 0, capacity = requested } = m.claim ?? {};
-  return [...(capacity < requested ? [growingStreak(m)] : []), ...(awaitsNewPod(m) ? [fileSystemStreak(m)] : [])];
+  return [...(capacity < requested ? [growingTimer(m)] : []), ...(awaitsNewPod(m) ? [fileSystemTimer(m)] : [])];
 }
 
 export type OnVolume = Member & { readonly claim: ClaimFacts };
@@ -125,7 +125,7 @@ function whyNotByClass({ cluster: { spec }, classes }: Observed, has: string): s
   return found === undefined && isReplacing(spec) ? 'the operator is not allowed to read its StorageClass' : undefined;
 }
 
-const isStuck = (o: Observed, m: OnVolume): boolean => seenFor(o, growingStreak(m), longMs) && !awaitsNewPod(m);
+const isStuck = (o: Observed, m: OnVolume): boolean => seenFor(o, growingTimer(m), longMs) && !awaitsNewPod(m);
 
 /** A driver that works needs less time. */
 const longMs = 600_000;

@@ -35,7 +35,7 @@ const problemsOf = oncePerKey((spec: EtcdClusterSpec, latched: string) => {
 
 /**
  * The size in the spec, or in the last valid spec, which the status keeps. If no spec was ever valid, it is the number
- * of voters at the first look. Later counts would grow with each replacement. Undefined: the number of voters is
+ * of voters at the first observation. Later counts would grow with each replacement. Undefined: the number of voters is
  * unknown.
  */
 export function effectiveSize(o: Observed): number | undefined {

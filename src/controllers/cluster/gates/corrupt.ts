@@ -3,7 +3,7 @@
 import { oncePerObject } from '../../../values/memo.ts';
 import { isDatabaseSmall, isLedWrongly, isUndecided, outvoted, unwellBeside } from '../assess/comparison.ts';
 import { canHandOver, isHealthy, isVoter, leaderOf } from '../assess/members.ts';
-import { newcomers } from '../assess/newcomers.ts';
+import { newMembers } from '../assess/new-members.ts';
 import { acceptedTasks } from '../assess/wanted.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -41,7 +41,7 @@ function isStuckWithLeader(o: Observed): boolean {
 }
 
 export const isWithoutRoom = (o: Observed): boolean =>
-  newcomers(o).length > 0 && newcomers(o).every(({ pod }) => pod?.unschedulableSince !== undefined);
+  newMembers(o).length > 0 && newMembers(o).every(({ pod }) => pod?.unschedulableSince !== undefined);
 
 /** Whether a new member would copy the right data, and the others can do without more time for it. */
 export function mayJoin(o: Observed): boolean {

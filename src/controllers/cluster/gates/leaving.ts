@@ -14,7 +14,7 @@ import {
   neverJoined,
   voterCount,
 } from '../assess/members.ts';
-import { newcomers } from '../assess/newcomers.ts';
+import { newMembers } from '../assess/new-members.ts';
 import {
   growsWithRestart,
   isBehind,
@@ -24,7 +24,7 @@ import {
   needsNewPod,
 } from '../assess/outdated.ts';
 import { whoAsks } from '../assess/restart.ts';
-import { downStreak, seenFor, seenSince, stuckStreak } from '../assess/streaks.ts';
+import { downTimer, seenFor, seenSince, stuckTimer } from '../assess/timers.ts';
 import { trialOf } from '../assess/trial.ts';
 import { isDowngrading, pathNow, versionsOf } from '../assess/upgrade-path.ts';
 import { awaitsKubelet, growthInWords, whyMoved } from '../assess/volumes.ts';
@@ -143,7 +143,7 @@ const isReplacementPaused = (o: Observed): boolean =>
 
 /** More members exist, or are being created, than are wanted. */
 const isReplacing = (o: Observed): boolean =>
-  o.members.filter((m) => m.listed !== undefined).length + newcomers(o).length > wantedSize(o);
+  o.members.filter((m) => m.listed !== undefined).length + newMembers(o).length > wantedSize(o);
 
 function ofLearner(o: Observed, m: Member): Leaving | undefined {
   const lost = neverJoined(m) ? undefined : whyLost(o, m);
@@ -157,13 +157,13 @@ function ofLearner(o: Observed, m: Member): Leaving | undefined {
 
 function ofStuckLearner(o: Observed, m: Member): Leaving | undefined {
   const after = replaceAfterMs(o.cluster.spec);
-  if (after === undefined || !isStuck(o, m) || !seenFor(o, stuckStreak(m), after)) return undefined;
+  if (after === undefined || !isStuck(o, m) || !seenFor(o, stuckTimer(m), after)) return undefined;
   return { kind: 'Stuck', why: `it has made no progress for ${o.cluster.spec.recovery.replaceAfter}` };
 }
 
 function isDead(o: Observed, m: Member): boolean {
   const after = replaceAfterMs(o.cluster.spec);
-  return after !== undefined && isDown(o, m) && seenFor(o, downStreak(m), after);
+  return after !== undefined && isDown(o, m) && seenFor(o, downTimer(m), after);
 }
 
 /** A learner on a volume gets a new Pod with the changed spec. One in memory cannot, so another learner takes its place. */
@@ -182,7 +182,7 @@ const versionsNow = (o: Observed): readonly (string | undefined)[] => [
 export function deadAt(o: Observed, m: Member): number | undefined {
   const after = replaceAfterMs(o.cluster.spec);
   if (after === undefined || !isDown(o, m)) return undefined;
-  return (seenSince(o, downStreak(m)) ?? o.now) + after;
+  return (seenSince(o, downTimer(m)) ?? o.now) + after;
 }
 
 /** The PVC is being deleted, or no new Pod could get the volume. The data exists as long as this Pod. */

@@ -2,7 +2,7 @@
 import type { Restore } from '../../../crd/restore.ts';
 import { olderFirst } from '../../../etcd/upgrade-path.ts';
 import { mayHavePod } from '../assess/data.ts';
-import { areFirstMembersFinal, isFormer, isNewcomer, wasKnown } from '../assess/identity.ts';
+import { areFirstMembersFinal, isFormer, isNewMember, wasKnown } from '../assess/identity.ts';
 import { isOnDeadNode, isVoter } from '../assess/members.ts';
 import { versionsOf } from '../assess/upgrade-path.ts';
 import type { Member } from '../observed/member.ts';
@@ -16,7 +16,7 @@ import { versionAllowedNow } from './version-gate.ts';
 
 /** Without a membership list, the ticket decides: a new member has none. First members are never new members. */
 export function isNew(o: Observed, m: Member): boolean {
-  if (o.membership.known) return isNewcomer(o, m);
+  if (o.membership.known) return isNewMember(o, m);
   const isFirst = o.cluster.status?.bootstrap?.members.includes(m.name) === true;
   return areFirstMembersFinal(o) && m.ticket === undefined && !wasKnown(m) && !isFirst;
 }

@@ -15,7 +15,7 @@ import { versionAllowedNow } from './version-gate.ts';
 //
 // The API server allows no eviction while another Pod is not Ready, also if etcd serves there again. The operator knows that from etcd, so it
 // does not wait for the kubelet. First it counts the disruption in the budget, as the API server does. From then on, no other tool can evict a
-// Pod. At its next look it deletes the Pod, if all other members still serve.
+// Pod. At its next observation it deletes the Pod, if all other members still serve.
 
 /** Another tool can be evicting a Pod at this moment. An eviction would be refused, with a less helpful message. */
 export function budgetAllows(o: Observed, m: Member): Verdict | undefined {

@@ -94,7 +94,7 @@ export function actIfAny(
 
 export const yielding = (act: Act | undefined): Act | undefined => (act === undefined ? act : { ...act, yields: true });
 
-// What a rule can need before it is asked. A verdict names what is missing, and the rules that need it are not asked at this look.
+// What a rule can need before it is asked. A verdict names what is missing, and the rules that need it are not asked at this observation.
 
 /** Each need, and what is so where it is met. */
 export const needs = {

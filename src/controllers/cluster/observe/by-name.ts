@@ -90,7 +90,7 @@ async function observeSchedules(kube: Kube, { namespace, name }: Required<Name>)
   return ofCluster.map(scheduleFacts).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** The snapshot that the status names while the version changes. No watch reports it, so each look reads it. */
+/** The snapshot that the status names while the version changes. No watch reports it, so each observation reads it. */
 export async function observeVersionSnapshot(
   kube: Kube,
   { metadata, status }: EtcdCluster,
@@ -179,7 +179,7 @@ export function protectionOf(
   return isEnforced ? 'enforced' : 'absent';
 }
 
-// Reads what a new cluster is restored from. The operator does not watch snapshots for this, so each look reads again.
+// Reads what a new cluster is restored from. The operator does not watch snapshots for this, so each observation reads again.
 
 /** Undefined if no data is to be restored. */
 export async function observeRestore(

@@ -7,7 +7,7 @@ import type { Compaction, Comparison } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 import { needsComparison } from './what-to-read.ts';
 
-/** `last`: the comparison of the last look. */
+/** `last`: the comparison of the last observation. */
 export async function compareData(
   etcd: Etcd,
   asked: readonly Asked[],
@@ -41,7 +41,7 @@ const isDifference = (pattern: string | undefined): boolean => /[1-9]/.test(patt
 
 type Hashes = Readonly<Record<string, string>>;
 
-/** By name. Empty where a member does not answer, or where the answers are not comparable: a later look tries again. */
+/** By name. Empty where a member does not answer, or where the answers are not comparable: a later observation tries again. */
 async function hashesOf(etcd: Etcd, asked: readonly Asked[]): Promise<Hashes> {
   try {
     const voters = await Promise.all(
@@ -87,7 +87,7 @@ const leads = ({ status }: Voter): boolean => status.leader === status.header.me
 /** The page with the compacted revision is long, and compactions are some minutes apart. */
 const everyMs = 60_000;
 
-/** `last`: from the last look. */
+/** `last`: from the last observation. */
 export async function compareCompaction(
   etcd: Etcd,
   asked: readonly Asked[],

@@ -20,13 +20,13 @@ import { nameOfPassword, passwordVersion, type AuthFacts } from '../observed/aut
 import type { Observed } from '../observed/observed.ts';
 import type { Remembered, Sources } from './observe.ts';
 
-export interface EtcdHalf {
+export interface EtcdReads {
   /** By member name. Only members whose container runs are asked. */
   readonly answers: Readonly<Record<string, Answer>>;
   readonly membership: Membership;
 }
 
-export async function observeEtcd(etcd: Etcd, asked: readonly Asked[]): Promise<EtcdHalf> {
+export async function observeEtcd(etcd: Etcd, asked: readonly Asked[]): Promise<EtcdReads> {
   const replies = withLeader(await Promise.all(asked.map((a) => ask(etcd, a))));
   const why = asked.length === 0 ? 'no member runs' : 'no member answers a linearizable read';
   return {
@@ -40,18 +40,18 @@ export async function observeEtcd(etcd: Etcd, asked: readonly Asked[]): Promise<
 
 /**
  * Adds metrics of each voter, such as its connections, and why a member answers no client. A page of metrics is long, so this is
- * not for every look.
+ * not for every observation.
  */
-export async function withMetrics(etcd: Etcd, asked: readonly Asked[], half: EtcdHalf): Promise<EtcdHalf> {
+export async function withMetrics(etcd: Etcd, asked: readonly Asked[], reads: EtcdReads): Promise<EtcdReads> {
   const answers = await Promise.all(
     asked.map(async (a) => {
-      const answer = half.answers[a.name];
+      const answer = reads.answers[a.name];
       if (answer === undefined || (answer.reachable && answer.isLearner)) return {};
       const more = answer.reachable ? await askMetrics(etcd, endpointOf(a)) : await whySilent(etcd, a);
       return { [a.name]: { ...answer, ...more } };
     }),
   );
-  return { ...half, answers: Object.assign({}, half.answers, ...answers) };
+  return { ...reads, answers: Object.assign({}, reads.answers, ...answers) };
 }
 
 type Cause = Pick<Extract<Answer, { reachable: false }>, 'defragmenting' | 'leaderless'>;
@@ -63,16 +63,16 @@ async function whySilent(etcd: Etcd, asked: Asked): Promise<Cause> {
 }
 
 /** For first members that run for long and stay silent. Such a member never answers, but its metrics say whether it has any data. */
-export async function withEmptyLogs(etcd: Etcd, asked: readonly Asked[], half: EtcdHalf): Promise<EtcdHalf> {
+export async function withEmptyLogs(etcd: Etcd, asked: readonly Asked[], reads: EtcdReads): Promise<EtcdReads> {
   const answers = await Promise.all(
     asked.map(async (a) => {
-      const answer = half.answers[a.name];
+      const answer = reads.answers[a.name];
       if (answer === undefined || answer.reachable || answer.refused === true) return {};
       const { hasEmptyLog } = await etcd.metrics(endpointOf(a)).catch((): Partial<MemberMetrics> => ({}));
       return hasEmptyLog === undefined ? {} : { [a.name]: { ...answer, hasEmptyLog } };
     }),
   );
-  return { ...half, answers: Object.assign({}, half.answers, ...answers) };
+  return { ...reads, answers: Object.assign({}, reads.answers, ...answers) };
 }
 
 async function askMetrics(etcd: Etcd, at: Endpoint): Promise<Metrics> {
@@ -234,13 +234,13 @@ export async function observeAuth(
   sources: Sources,
   asked: readonly Asked[],
   o: SoFar,
-  { half, last }: Remembered,
+  { reads, last }: Remembered,
 ): Promise<AuthFacts | undefined> {
   const via = memberToAsk(asked, o);
   if (via === undefined) return undefined;
   const at = sources.now();
   const age = at - (last?.auth?.at ?? 0);
-  if (half !== undefined && age >= 0 && age < keptMs) return last?.auth;
+  if (reads !== undefined && age >= 0 && age < keptMs) return last?.auth;
   const [entries, passwords] = await Promise.all([
     sources.etcd.authentication(endpointOf(via), authNames(o)).catch(() => undefined),
     passwordsOf(sources, o),

@@ -1,4 +1,4 @@
-// Joins the Kubernetes half and the etcd half into members: Pod, PVC and ticket by label, the membership list by peer URL. Pure.
+// Joins the reads of Kubernetes and the reads of etcd into members: Pod, PVC and ticket by label, the membership list by peer URL. Pure.
 import { labels } from '../../../crd/labels.ts';
 import { peerScheme } from '../../../etcd/tls-arguments.ts';
 import type { Claim, ConfigMap, KubeObject, Pod, Service } from '../../../kube/objects.ts';
@@ -24,8 +24,8 @@ import { serviceFacts, ticketFacts, type Member } from '../observed/member.ts';
 import { hasLabels, hasNoOwner } from '../observed/metadata.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import { restorePodFacts, type RestorePodFacts } from '../observed/restore.ts';
-import type { EtcdHalf } from './etcd.ts';
-import type { KubeHalf, Labelled } from './kube.ts';
+import type { EtcdReads } from './etcd.ts';
+import type { KubeReads, Labelled } from './kube.ts';
 
 export const isOf = (cluster: ClusterName) => (object: KubeObject) =>
   object.metadata?.labels?.[labels.clusterUID] === cluster.uid;
@@ -36,21 +36,21 @@ export function memberOf({ metadata }: KubeObject): string {
   return metadata?.name === name || metadata?.name === ticketName(name) ? name : '';
 }
 
-export function joinMembers(cluster: ClusterName, half: KubeHalf, etcd: EtcdHalf): readonly Member[] {
+export function joinMembers(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly Member[] {
   const mine = isOf(cluster);
-  const objects = [...half.pods, ...half.claims, ...half.tickets, ...half.services].filter(mine);
+  const objects = [...reads.pods, ...reads.claims, ...reads.tickets, ...reads.services].filter(mine);
   const ofOurForm = listOf(etcd.membership).flatMap((m) => ourName(cluster, m) ?? []);
   const names = [...new Set([...objects.map(memberOf), ...ofOurForm])].filter((name) => name !== '');
   return names.sort().map((name) => {
-    const claim = claimOf(half, name) ?? foundClaim(half, name);
-    const pod = half.pods.find((p) => mine(p) && memberOf(p) === name) ?? foundPod(cluster, half, name);
+    const claim = claimOf(reads, name) ?? foundClaim(reads, name);
+    const pod = reads.pods.find((p) => mine(p) && memberOf(p) === name) ?? foundPod(cluster, reads, name);
     // After a deletion with cascade=orphan and an adoption, the ticket still has no owner.
-    const ticket = half.tickets.find((t) => (mine(t) || hasNoOwner(t)) && memberOf(t) === name);
-    const service = half.services.find((s) => s.metadata?.name === name && !isForeign(cluster, s));
+    const ticket = reads.tickets.find((t) => (mine(t) || hasNoOwner(t)) && memberOf(t) === name);
+    const service = reads.services.find((s) => s.metadata?.name === name && !isForeign(cluster, s));
     return joinMember(
       cluster,
-      { name, claim, pod, imagePod: imagePodOf(half, name, pod), ticket, service },
-      half,
+      { name, claim, pod, imagePod: imagePodOf(reads, name, pod), ticket, service },
+      reads,
       etcd,
     );
   });
@@ -65,7 +65,7 @@ interface Parts {
   readonly service: Service | undefined;
 }
 
-function joinMember(cluster: ClusterName, parts: Parts, half: KubeHalf, etcd: EtcdHalf): Member {
+function joinMember(cluster: ClusterName, parts: Parts, reads: KubeReads, etcd: EtcdReads): Member {
   const { name, claim, pod, imagePod, ticket, service } = parts;
   const latch = latchOf(claim ?? pod);
   const listed = listedAs(cluster, etcd.membership, name, latch.memberID);
@@ -73,17 +73,17 @@ function joinMember(cluster: ClusterName, parts: Parts, half: KubeHalf, etcd: Et
     name,
     peerURL: peerURL(cluster, name, peerScheme(notedTLS(latch))),
     latch,
-    answer: withQuota(etcd.answers[name], pod) ?? { reachable: false, why: whyNotAsked(parts, half) },
+    answer: withQuota(etcd.answers[name], pod) ?? { reachable: false, why: whyNotAsked(parts, reads) },
     claim: claim && {
-      ...claimFacts(claim, half.volumes[claim.spec?.volumeName ?? '']),
+      ...claimFacts(claim, reads.volumes[claim.spec?.volumeName ?? '']),
       ...claimLabelFacts(cluster, name, claim),
     },
-    claimGone: isGone(half.found[name]),
-    pod: pod && { ...podFacts(pod), ...labelFacts(cluster, name, pod), ...heldFacts(parts, half) },
-    podGone: isGone(half.foundPods[name]),
-    volumeLeft: volumeLeftOf(half, parts),
+    claimGone: isGone(reads.found[name]),
+    pod: pod && { ...podFacts(pod), ...labelFacts(cluster, name, pod), ...heldFacts(parts, reads) },
+    podGone: isGone(reads.foundPods[name]),
+    volumeLeft: volumeLeftOf(reads, parts),
     imagePod,
-    restorePod: restorePodOf(cluster, half, name),
+    restorePod: restorePodOf(cluster, reads, name),
     ticket: ticket && ticketFacts(cluster, name, ticket),
     service: service && serviceFacts(cluster, name, service),
     listed,
@@ -108,13 +108,13 @@ const claimLabelFacts = (cluster: ClusterName, name: string, claim: Claim): { un
     : {};
 
 /** The volume that the status names, if the PVC no longer does. Without the permission to read volumes, the volume counts as left. */
-function volumeLeftOf({ cluster, volumes }: KubeHalf, { name, claim }: Parts): string | undefined {
+function volumeLeftOf({ cluster, volumes }: KubeReads, { name, claim }: Parts): string | undefined {
   const noted = cluster.status?.members?.find((m) => m.name === name)?.volume;
   return claim?.spec?.volumeName === noted || volumes[noted ?? ''] === 'gone' ? undefined : noted;
 }
 
 /** The operator can write the ticket at once: the image is on the node. */
-function heldFacts({ pod, ticket }: Parts, { nodes }: KubeHalf): Partial<Pick<PodFacts, 'container'>> {
+function heldFacts({ pod, ticket }: Parts, { nodes }: KubeReads): Partial<Pick<PodFacts, 'container'>> {
   const image = pod && imageToStart(pod);
   const isThere = image !== undefined && nodes[pod?.spec?.nodeName ?? '']?.images?.includes(image) === true;
   return isThere && ticket === undefined ? { container: { state: 'awaitsTicket', message: '' } } : {};
@@ -123,27 +123,27 @@ function heldFacts({ pod, ticket }: Parts, { nodes }: KubeHalf): Partial<Pick<Po
 const isGone = (found: Claim | Pod | 'gone' | undefined): true | undefined => (found === 'gone' ? true : undefined);
 
 /** The operator finds a Pod without labels only after it has asked the members. */
-const whyNotAsked = (parts: Parts, half: KubeHalf): string =>
-  isFound(parts, half) ? 'its Pod has lost its labels' : 'its container does not run';
+const whyNotAsked = (parts: Parts, reads: KubeReads): string =>
+  isFound(parts, reads) ? 'its Pod has lost its labels' : 'its container does not run';
 
-const isFound = ({ name, pod }: Parts, { foundPods }: KubeHalf): boolean =>
+const isFound = ({ name, pod }: Parts, { foundPods }: KubeReads): boolean =>
   pod !== undefined && pod === foundPods[name];
 
-function imagePodOf({ imagePods, logs }: KubeHalf, name: string, beside: Pod | undefined): ImagePodFacts | undefined {
+function imagePodOf({ imagePods, logs }: KubeReads, name: string, beside: Pod | undefined): ImagePodFacts | undefined {
   const pod = imagePods.find(({ metadata }) => metadata?.name === imagePodName(name));
   return pod && imagePodFacts(pod, beside, logs);
 }
 
-function restorePodOf(cluster: ClusterName, { restorePods }: KubeHalf, name: string): RestorePodFacts | undefined {
+function restorePodOf(cluster: ClusterName, { restorePods }: KubeReads, name: string): RestorePodFacts | undefined {
   const pod = restorePods.find((each) => each.metadata?.name === restorePodName(name) && isOwned(cluster, each));
   return pod && restorePodFacts(pod);
 }
 
 /** The member that gets the data of a snapshot while old members serve, until its PVC belongs to the cluster. */
-export function joinSuccessor(cluster: ClusterName, half: KubeHalf): Member | undefined {
-  const { restore, bootstrap } = half.cluster.status ?? {};
+export function joinSuccessor(cluster: ClusterName, reads: KubeReads): Member | undefined {
+  const { restore, bootstrap } = reads.cluster.status ?? {};
   const [name = ''] = (restore?.bootstrap ?? bootstrap)?.members ?? [];
-  const claim = claimOf(half, name);
+  const claim = claimOf(reads, name);
   const isSeparate = claim === undefined ? restore !== undefined : !isOf(cluster)(claim);
   if (!isSeparate) return undefined;
   const latch = latchOf(claim);
@@ -153,22 +153,22 @@ export function joinSuccessor(cluster: ClusterName, half: KubeHalf): Member | un
     latch,
     answer: { reachable: false, why: 'it has not started' },
     claim: claim && claimFacts(claim, undefined),
-    restorePod: restorePodOf(cluster, half, name),
+    restorePod: restorePodOf(cluster, reads, name),
   });
 }
 
 /** By its name, which is unique. Labels are not: a copy has the same, and a PVC that is being adopted still has the UID of the old cluster. */
-export const claimOf = (half: Labelled, name: string): Claim | undefined =>
-  half.claims.find(({ metadata }) => metadata?.name === name);
+export const claimOf = (reads: Labelled, name: string): Claim | undefined =>
+  reads.claims.find(({ metadata }) => metadata?.name === name);
 
 /** A PVC without its labels still belongs to its member. */
-function foundClaim({ found }: KubeHalf, name: string): Claim | undefined {
+function foundClaim({ found }: KubeReads, name: string): Claim | undefined {
   const claim = found[name];
   return claim === 'gone' ? undefined : claim;
 }
 
 /** A Pod without its labels belongs to the cluster that owns it. */
-function foundPod(cluster: ClusterName, { foundPods }: KubeHalf, name: string): Pod | undefined {
+function foundPod(cluster: ClusterName, { foundPods }: KubeReads, name: string): Pod | undefined {
   const pod = foundPods[name];
   return pod === undefined || pod === 'gone' || !isOwned(cluster, pod) ? undefined : pod;
 }
@@ -188,12 +188,12 @@ export const ourName = (cluster: ClusterName, m: ListedMember): string | undefin
 /** Objects of others with names that the cluster needs. */
 export function takenNames(
   cluster: ClusterName,
-  half: KubeHalf,
+  reads: KubeReads,
   members: readonly Member[],
 ): { object: string; owner: string }[] {
   const names = [clientService(cluster.name), peersService(cluster.name), ...members.map(({ name }) => name)];
-  const services = half.services.filter(({ metadata }) => names.includes(metadata?.name ?? ''));
-  const needed: readonly KubeObject[] = [...services, ...(half.budget === undefined ? [] : [half.budget])];
+  const services = reads.services.filter(({ metadata }) => names.includes(metadata?.name ?? ''));
+  const needed: readonly KubeObject[] = [...services, ...(reads.budget === undefined ? [] : [reads.budget])];
   return needed.filter((object) => isForeign(cluster, object)).map(taken);
 }
 
@@ -218,7 +218,7 @@ function taken({ kind = 'object', metadata }: KubeObject): { object: string; own
 }
 
 /** PVCs and Pods of an earlier cluster with the same name. */
-export const retainedObjects = (cluster: ClusterName, half: KubeHalf): readonly Retained[] => [
-  ...half.claims.filter((c) => !isOf(cluster)(c)).map((claim) => retained('Claim', claim)),
-  ...half.pods.filter((p) => !isOf(cluster)(p)).map((pod) => retained('Pod', pod)),
+export const retainedObjects = (cluster: ClusterName, reads: KubeReads): readonly Retained[] => [
+  ...reads.claims.filter((c) => !isOf(cluster)(c)).map((claim) => retained('Claim', claim)),
+  ...reads.pods.filter((p) => !isOf(cluster)(p)).map((pod) => retained('Pod', pod)),
 ];

@@ -1,4 +1,4 @@
-// The Kubernetes half of an observation: all objects of one cluster, read in parallel.
+// The reads of Kubernetes of an observation: all objects of one cluster, read in parallel.
 import { withDefaults } from '../../../crd/defaults.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { EtcdOperation } from '../../../crd/etcdoperation.ts';
@@ -38,9 +38,9 @@ export interface Labelled {
   readonly tasks: readonly Task[];
 }
 
-export interface KubeHalf extends Labelled, Around {
+export interface KubeReads extends Labelled, Around {
   readonly found: FoundClaims;
-  /** The operator does not watch Pods without labels, so it reads those that exist at every look. */
+  /** The operator does not watch Pods without labels, so it reads those that exist at every observation. */
   readonly foundPods: FoundPods;
   readonly logs: Logs;
 }
@@ -110,7 +110,7 @@ export function deniedOr(cluster: EtcdCluster, error: unknown): Denied {
 
 /**
  * All answers. If some reads are forbidden, throws one error with all of them, in the order of the reads: so the status is the same at every
- * look.
+ * observation.
  */
 async function permitted<T extends readonly unknown[]>(reads: { readonly [K in keyof T]: Promise<T[K]> }): Promise<T>;
 

@@ -1,4 +1,4 @@
-// One look at a cluster: all reads of a pass. An error of etcd is part of the observation. An error of Kubernetes ends the pass.
+// One observation of a cluster: all reads of a pass. An error of etcd is part of the observation. An error of Kubernetes ends the pass.
 import { randomBytes } from 'node:crypto';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { Asked } from '../../../etcd/endpoint.ts';
@@ -16,14 +16,14 @@ import { certificatesIn } from '../observed/certificates.ts';
 import { withEarlierDetails } from '../observed/container.ts';
 import { withHeard } from '../observed/image-pod.ts';
 import type { Member } from '../observed/member.ts';
-import type { EarlierLook, Observed } from '../observed/observed.ts';
+import type { EarlierObservation, Observed } from '../observed/observed.ts';
 import { restartAsked } from '../observed/operation.ts';
 import { restoreAsked } from '../observed/restore.ts';
 import { find, observeAround, observeRestore, observeVersionSnapshot, readLogs } from './by-name.ts';
 import { compareCompaction, compareData } from './comparison.ts';
-import { observeAuth, observeEtcd, withEmptyLogs, withMetrics, type EtcdHalf } from './etcd.ts';
+import { observeAuth, observeEtcd, withEmptyLogs, withMetrics, type EtcdReads } from './etcd.ts';
 import { foreignMembers, isOf, joinMembers, joinSuccessor, retainedObjects, takenNames } from './join.ts';
-import { deniedOr, observeLabelled, type Denied, type KubeHalf, type Labelled } from './kube.ts';
+import { deniedOr, observeLabelled, type Denied, type KubeReads, type Labelled } from './kube.ts';
 import {
   aroundToRead,
   claimsToFind,
@@ -47,43 +47,43 @@ export interface Sources {
 }
 
 export interface Remembered {
-  /** The last Kubernetes half, if nothing has changed since. Otherwise the operator reads everything again. */
-  readonly half?: KubeHalf;
+  /** The last reads of Kubernetes, if nothing has changed since. Otherwise the operator reads everything again. */
+  readonly reads?: KubeReads;
   /** The lists must have every write that was answered before, also those of others. */
   readonly consistent?: true;
-  readonly earlier?: EarlierLook;
+  readonly earlier?: EarlierObservation;
   readonly refused?: NonNullable<Observed['refused']>;
   /** The last observation. */
   readonly last?: Observed;
   /** A watch has seen a schedule of the cluster. */
   readonly scheduled?: boolean;
-  /** Fires when a member begins to end. Without a quorum, the calls of this look would wait for 3 s. */
+  /** Fires when a member begins to end. Without a quorum, the calls of this observation would wait for 3 s. */
   readonly outdated: AbortSignal;
 }
 
-export interface Look {
+export interface Observation {
   readonly observed: Observed;
-  readonly half: KubeHalf;
-  /** The addresses of the members that this look has asked. */
+  readonly reads: KubeReads;
+  /** The addresses of the members that this observation has asked. */
   readonly asked: readonly string[];
 }
 
-/** Undefined if the EtcdCluster does not exist. `outdated`: the look was given up, because a member has begun to end. */
-export async function observe(
+/** Undefined if the EtcdCluster does not exist. `outdated`: the observation was given up, because a member has begun to end. */
+export async function observeCluster(
   sources: Sources,
   at: Required<Name>,
   remembered: Remembered,
-): Promise<Look | Denied | 'outdated' | undefined> {
+): Promise<Observation | Denied | 'outdated' | undefined> {
   const { outdated } = remembered;
-  const found = remembered.half ?? (await observeLabelled(sources.kube, at, remembered.consistent !== true));
+  const found = remembered.reads ?? (await observeLabelled(sources.kube, at, remembered.consistent !== true));
   if (found === undefined || 'denied' in found) return found;
   const labelled = { ...found, cluster: withKnownSpec(found.cluster, remembered.last) };
   try {
     outdated.throwIfAborted();
-    const look = await Promise.race([observeAll(sources, labelled, remembered), aborted(outdated)]);
+    const observation = await Promise.race([observeAll(sources, labelled, remembered), aborted(outdated)]);
     // While members compare their data, they answer no client. So the operator does not give up a comparison, and never runs two.
-    const observed = await withComparisons(sources.etcd, look.asked, look.observed, remembered.last);
-    return { ...look, observed: deepFreeze(observed), asked: look.asked.map(({ host }) => host) };
+    const observed = await withComparisons(sources.etcd, observation.asked, observation.observed, remembered.last);
+    return { ...observation, observed: deepFreeze(observed), asked: observation.asked.map(({ host }) => host) };
   } catch (error) {
     if (outdated.aborted) return 'outdated';
     return deniedOr(labelled.cluster, error);
@@ -102,31 +102,31 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
   const asked = membersToAsk(cluster, labelled, now());
   const [around, first, saved, restore] = await Promise.all([
-    remembered.half ?? observeAround(kube, aroundToRead(cluster, labelled, remembered.scheduled)),
+    remembered.reads ?? observeAround(kube, aroundToRead(cluster, labelled, remembered.scheduled)),
     observeEtcd(etcd, asked),
     observeVersionSnapshot(kube, labelled.cluster),
     observeRestore(kube, agents, labelled.cluster),
   ]);
   remembered.outdated.throwIfAborted();
-  const half: KubeHalf = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
-  const soFar = { ...observedOf(cluster, half, first, remembered), settings, now: now() };
+  const reads: KubeReads = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
+  const soFar = { ...observedOf(cluster, reads, first, remembered), settings, now: now() };
   const [found, foundPods, foundServices, logs, answers, auth] = await Promise.all([
-    find(kube, claims, cluster.namespace, claimsToFind(cluster, half, first)),
-    find(kube, pods, cluster.namespace, podsToFind(cluster, half, first)),
-    find(kube, services, cluster.namespace, servicesToFind(cluster, half, soFar.members)),
-    readLogs(kube, logsToRead(half, remembered.last)),
-    isFirstStartLong(half.cluster, now())
+    find(kube, claims, cluster.namespace, claimsToFind(cluster, reads, first)),
+    find(kube, pods, cluster.namespace, podsToFind(cluster, reads, first)),
+    find(kube, services, cluster.namespace, servicesToFind(cluster, reads, soFar.members)),
+    readLogs(kube, logsToRead(reads, remembered.last)),
+    isFirstStartLong(reads.cluster, now())
       ? withEmptyLogs(etcd, asked, first)
       : needsConnections(soFar)
         ? withMetrics(etcd, asked, first)
         : first,
     observeAuth(sources, asked, soFar, remembered),
   ]);
-  const whole: KubeHalf = {
-    ...half,
-    found: { ...half.found, ...found },
-    foundPods: { ...half.foundPods, ...foundPods },
-    services: [...half.services, ...Object.values(foundServices).filter((service) => service !== 'gone')],
+  const whole: KubeReads = {
+    ...reads,
+    found: { ...reads.found, ...found },
+    foundPods: { ...reads.foundPods, ...foundPods },
+    services: [...reads.services, ...Object.values(foundServices).filter((service) => service !== 'gone')],
     logs,
   };
   const observed = {
@@ -140,8 +140,8 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
   };
   return {
     observed,
-    // The operator does not watch Services without labels, so the next look reads them again.
-    half: { ...whole, services: half.services },
+    // The operator does not watch Services without labels, so the next observation reads them again.
+    reads: { ...whole, services: reads.services },
     asked,
   };
 }
@@ -161,31 +161,31 @@ async function withComparisons(
 
 function observedOf(
   cluster: ClusterName,
-  half: KubeHalf,
-  etcd: EtcdHalf,
+  reads: KubeReads,
+  etcd: EtcdReads,
   { earlier, refused, last }: Remembered,
 ): Omit<Observed, 'now' | 'settings' | 'freshNames' | 'freshToken'> {
-  const members = joinMembers(cluster, half, etcd).map((m) => asBefore(m, last));
+  const members = joinMembers(cluster, reads, etcd).map((m) => asBefore(m, last));
   return {
-    cluster: half.cluster,
+    cluster: reads.cluster,
     members,
     membership: etcd.membership,
     foreign: foreignMembers(members, etcd.membership),
-    ...notesOfOperator(cluster, half),
-    services: half.services,
-    taken: takenNames(cluster, half, members),
-    retained: retainedObjects(cluster, half),
-    nodes: half.nodes,
-    classes: half.classes,
-    ...(half.protection === undefined ? {} : { protection: half.protection }),
-    ...(half.schedules === undefined ? {} : { schedules: half.schedules }),
-    ...restartOf(half),
-    ...otherTasks(half),
+    ...notesOfOperator(cluster, reads),
+    services: reads.services,
+    taken: takenNames(cluster, reads, members),
+    retained: retainedObjects(cluster, reads),
+    nodes: reads.nodes,
+    classes: reads.classes,
+    ...(reads.protection === undefined ? {} : { protection: reads.protection }),
+    ...(reads.schedules === undefined ? {} : { schedules: reads.schedules }),
+    ...restartOf(reads),
+    ...otherTasks(reads),
     ...withoutUndefined({
-      restoreAsked: restoreAsked(half.tasks, half.cluster.status?.clusterID),
-      successor: joinSuccessor(cluster, half),
+      restoreAsked: restoreAsked(reads.tasks, reads.cluster.status?.clusterID),
+      successor: joinSuccessor(cluster, reads),
     }),
-    ...(half.budget === undefined ? {} : { budget: half.budget }),
+    ...(reads.budget === undefined ? {} : { budget: reads.budget }),
     ...(earlier === undefined ? {} : { earlier }),
     ...(refused === undefined ? {} : { refused }),
   };
@@ -210,7 +210,7 @@ function otherTasks({ tasks }: Labelled): Pick<Observed, 'tasks'> {
   return others.length === 0 ? {} : { tasks: others };
 }
 
-/** Adds what the last look knew, and this look did not read again. */
+/** Adds what the last observation knew, and this observation did not read again. */
 const asBefore = (m: Member, last: Observed | undefined): Member => withFormerAddress(withDetails(m, last), last);
 
 function withFormerAddress(m: Member, last: Observed | undefined): Member {
@@ -231,7 +231,7 @@ function withDetails(m: Member, last: Observed | undefined): Member {
 
 const mostMembers = 9;
 
-/** As in names that Kubernetes generates: no vowels, and no letters that look alike. */
+/** As in names that Kubernetes generates: no vowels, and no letters that observation alike. */
 const letters = 'bcdfghjklmnpqrstvwxz2456789';
 
 function fresh(cluster: ClusterName, { random = randomBytes }: Sources): Pick<Observed, 'freshNames' | 'freshToken'> {

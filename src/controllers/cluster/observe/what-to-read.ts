@@ -1,4 +1,4 @@
-// Which objects and answers a look needs in addition to those that it always reads. Pure.
+// Which objects and answers an observation needs in addition to those that it always reads. Pure.
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { Asked } from '../../../etcd/endpoint.ts';
 import { quorum } from '../../../etcd/quorum.ts';
@@ -9,7 +9,7 @@ import { isRaised } from '../assess/alarms.ts';
 import { reasonsToCompare } from '../assess/comparison.ts';
 import { healthyVoters, voterCount } from '../assess/members.ts';
 import { membersBehind } from '../assess/outdated.ts';
-import { isAnySeen } from '../assess/streaks.ts';
+import { isAnySeen } from '../assess/timers.ts';
 import { isTooSmall, labelsNamed } from '../assess/volumes.ts';
 import { acceptedTasks, closedNow } from '../assess/wanted.ts';
 import { clientService, memberHost, peersService, type ClusterName } from '../desired/names.ts';
@@ -23,20 +23,20 @@ import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
 import type { LogsToRead, ToRead } from './by-name.ts';
-import type { EtcdHalf } from './etcd.ts';
+import type { EtcdReads } from './etcd.ts';
 import { claimOf, isOf, memberOf, ourName } from './join.ts';
-import type { KubeHalf, Labelled } from './kube.ts';
+import type { KubeReads, Labelled } from './kube.ts';
 
 /** Members whose container runs, and does not shut down. `now`: milliseconds since the epoch. */
-export function membersToAsk(cluster: ClusterName, half: Labelled, now: number): readonly Asked[] {
-  const isUrgent = isPodMissing(cluster, half);
-  const seenQuorum = quorumFacts(cluster, half);
-  return half.pods.filter(isOf(cluster)).flatMap((pod): Asked[] => {
+export function membersToAsk(cluster: ClusterName, reads: Labelled, now: number): readonly Asked[] {
+  const isUrgent = isPodMissing(cluster, reads);
+  const seenQuorum = quorumFacts(cluster, reads);
+  return reads.pods.filter(isOf(cluster)).flatMap((pod): Asked[] => {
     const facts = podFacts(pod);
     const { ip, container } = facts;
     const name = memberOf(pod);
     if (ip === undefined || container.state !== 'running' || name === '' || isShuttingDown(pod, now)) return [];
-    const { clusterID, memberID } = latchOf(claimOf(half, name) ?? pod);
+    const { clusterID, memberID } = latchOf(claimOf(reads, name) ?? pod);
     return [
       {
         name,
@@ -46,7 +46,7 @@ export function membersToAsk(cluster: ClusterName, half: Labelled, now: number):
         ...(isUrgent && isStarting(pod, now) ? { deadline: glanceMs } : {}),
         ...seenQuorum,
         ...identityOf(cluster, facts.tls),
-        ...withoutUndefined({ clusterID: clusterID ?? half.cluster.status?.clusterID, memberID }),
+        ...withoutUndefined({ clusterID: clusterID ?? reads.cluster.status?.clusterID, memberID }),
       },
     ];
   });
@@ -56,17 +56,17 @@ export function membersToAsk(cluster: ClusterName, half: Labelled, now: number):
  * A member that starts answers only when there is a leader. For that, it possibly needs a member whose Pod is missing. So the operator does not
  * wait for the answer, and creates the Pod.
  */
-function isPodMissing(cluster: ClusterName, half: Labelled): boolean {
-  const withPod = new Set(half.pods.filter(isOf(cluster)).map(memberOf));
-  const kept = half.claims.filter((claim) => isOf(cluster)(claim) && claim.metadata?.deletionTimestamp === undefined);
+function isPodMissing(cluster: ClusterName, reads: Labelled): boolean {
+  const withPod = new Set(reads.pods.filter(isOf(cluster)).map(memberOf));
+  const kept = reads.claims.filter((claim) => isOf(cluster)(claim) && claim.metadata?.deletionTimestamp === undefined);
   const missing = new Set(kept.map(memberOf).filter((name) => !withPod.has(name)));
-  return half.cluster.status?.members?.some(({ name }) => missing.has(name)) === true;
+  return reads.cluster.status?.members?.some(({ name }) => missing.has(name)) === true;
 }
 
-function quorumFacts(cluster: ClusterName, half: Labelled): Pick<Asked, 'lacksQuorum'> {
-  const running = half.pods.filter((pod) => isOf(cluster)(pod) && stateOf(pod, 'etcd').running !== undefined);
+function quorumFacts(cluster: ClusterName, reads: Labelled): Pick<Asked, 'lacksQuorum'> {
+  const running = reads.pods.filter((pod) => isOf(cluster)(pod) && stateOf(pod, 'etcd').running !== undefined);
   const staying = running.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
-  const needed = quorum(half.cluster.status?.members?.length ?? 1);
+  const needed = quorum(reads.cluster.status?.members?.length ?? 1);
   return staying.length < needed ? { lacksQuorum: true } : {};
 }
 
@@ -84,7 +84,7 @@ const roleOf = ({ role }: PodFacts): Pick<Asked, 'isLearner'> => (role === 'lear
 
 /**
  * A leader that shuts down first answers its open requests, and then gives up leadership. With a read of the operator it would wait until its
- * followers have ended too, and then 7 s more for one of them. When the network of the Pod is removed, each look would wait 3 s for an answer.
+ * followers have ended too, and then 7 s more for one of them. When the network of the Pod is removed, each observation would wait 3 s for an answer.
  * So the operator asks again only when the Pod should have ended.
  */
 const isShuttingDown = ({ metadata }: Pod, now: number): boolean =>
@@ -97,71 +97,73 @@ const endMs = 3_000;
  * Volumes that are possibly lost, the nodes of their Pods, the classes of volumes that must grow, the policy if the spec relies on it, and the
  * schedules if there are any. `isScheduled`: a watch has seen a schedule of the cluster.
  */
-export function aroundToRead(cluster: ClusterName, half: Labelled, isScheduled = false): ToRead {
-  const pods = half.pods.filter(isOf(cluster));
+export function aroundToRead(cluster: ClusterName, reads: Labelled, isScheduled = false): ToRead {
+  const pods = reads.pods.filter(isOf(cluster));
   const running = new Set(pods.filter((pod) => podFacts(pod).container.state === 'running').map(memberOf));
   const isInDoubt = (claim: Claim): boolean => latchOf(claim).volumeUID === undefined || !running.has(memberOf(claim));
-  const claims = half.claims.filter(isOf(cluster));
+  const claims = reads.claims.filter(isOf(cluster));
   const inDoubt = claims.filter(isInDoubt);
-  const small = claims.filter((claim) => isTooSmall(half.cluster.spec, claimFacts(claim, undefined)));
+  const small = claims.filter((claim) => isTooSmall(reads.cluster.spec, claimFacts(claim, undefined)));
   return {
-    volumes: unique([...inDoubt.map(({ spec }) => spec?.volumeName), ...volumesWithoutClaim(half)]),
-    nodes: unique([...pods, ...half.restorePods].map(({ spec }) => spec?.nodeName)),
-    ofNodes: { labels: unique(labelsNamed(half.cluster.spec)), images: unique(pods.map(imageToStart)) },
+    volumes: unique([...inDoubt.map(({ spec }) => spec?.volumeName), ...volumesWithoutClaim(reads)]),
+    nodes: unique([...pods, ...reads.restorePods].map(({ spec }) => spec?.nodeName)),
+    ofNodes: { labels: unique(labelsNamed(reads.cluster.spec)), images: unique(pods.map(imageToStart)) },
     classes: unique(small.map(({ spec }) => spec?.storageClassName)),
-    protection: half.cluster.spec.deletionProtection,
-    ...(isScheduled || wasScheduled(half.cluster) ? { schedulesOf: cluster } : {}),
+    protection: reads.cluster.spec.deletionProtection,
+    ...(isScheduled || wasScheduled(reads.cluster) ? { schedulesOf: cluster } : {}),
   };
 }
 
 /** The data of a member is not lost while its volume exists. */
-const volumesWithoutClaim = (half: Labelled): readonly (string | undefined)[] =>
-  (half.cluster.status?.members ?? []).flatMap(({ name, volume }) =>
-    claimOf(half, name)?.spec?.volumeName === volume ? [] : volume,
+const volumesWithoutClaim = (reads: Labelled): readonly (string | undefined)[] =>
+  (reads.cluster.status?.members ?? []).flatMap(({ name, volume }) =>
+    claimOf(reads, name)?.spec?.volumeName === volume ? [] : volume,
   );
 
-/** After a restart of the operator, the watch can be later than the first look. */
+/** After a restart of the operator, the watch can be later than the first observation. */
 const wasScheduled = ({ status }: EtcdCluster): boolean =>
   status?.conditions?.some(({ type }) => type === 'BackedUp') === true;
 
-/** Logs of image Pods that no earlier look has read. */
-export const logsToRead = (half: KubeHalf, last: Observed | undefined): readonly LogsToRead[] =>
-  half.imagePods.map((pod) => {
+/** Logs of image Pods that no earlier observation has read. */
+export const logsToRead = (reads: KubeReads, last: Observed | undefined): readonly LogsToRead[] =>
+  reads.imagePods.map((pod) => {
     const known = last?.members.find(({ imagePod }) => imagePod?.uid === pod.metadata?.uid)?.imagePod;
     return { pod, containers: containersToRead(pod, known) };
   });
 
 /** Members whose PVC is not in the list of labelled PVCs. A list is no proof that a PVC is lost, so the operator reads each by its name. */
-export function claimsToFind(cluster: ClusterName, half: KubeHalf, etcd: EtcdHalf): readonly string[] {
-  const inMemory = half.pods.filter((pod) => isOf(cluster)(pod) && podFacts(pod).medium === 'Memory').map(memberOf);
-  return withoutClaim(cluster, half, etcd).filter((name) => !inMemory.includes(name) && half.found[name] === undefined);
+export function claimsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly string[] {
+  const inMemory = reads.pods.filter((pod) => isOf(cluster)(pod) && podFacts(pod).medium === 'Memory').map(memberOf);
+  return withoutClaim(cluster, reads, etcd).filter(
+    (name) => !inMemory.includes(name) && reads.found[name] === undefined,
+  );
 }
 
 /** Members that have no Pod in the list. The Pod has possibly lost its labels, and still runs. */
-export function podsToFind(cluster: ClusterName, half: KubeHalf, etcd: EtcdHalf): readonly string[] {
-  const withPod = half.pods.filter(isOf(cluster)).map(memberOf);
-  const withClaim = half.claims.filter(isOf(cluster)).map(memberOf);
-  return unique([...withClaim, ...withoutClaim(cluster, half, etcd)]).filter(
-    (name) => !withPod.includes(name) && half.foundPods[name] !== 'gone',
+export function podsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdReads): readonly string[] {
+  const withPod = reads.pods.filter(isOf(cluster)).map(memberOf);
+  const withClaim = reads.claims.filter(isOf(cluster)).map(memberOf);
+  return unique([...withClaim, ...withoutClaim(cluster, reads, etcd)]).filter(
+    (name) => !withPod.includes(name) && reads.foundPods[name] !== 'gone',
   );
 }
 
 /** Services that are not in the list. They are deleted, have lost their labels, or belong to others. */
-export function servicesToFind(cluster: ClusterName, half: KubeHalf, members: readonly Member[]): readonly string[] {
+export function servicesToFind(cluster: ClusterName, reads: KubeReads, members: readonly Member[]): readonly string[] {
   const kept = members.filter(({ latch }) => latch.removed === undefined).map(({ name }) => name);
-  const known = half.services.map(({ metadata }) => metadata?.name);
+  const known = reads.services.map(({ metadata }) => metadata?.name);
   return [clientService(cluster.name), peersService(cluster.name), ...kept].filter((name) => !known.includes(name));
 }
 
-function withoutClaim(cluster: ClusterName, half: KubeHalf, { membership }: EtcdHalf): readonly string[] {
+function withoutClaim(cluster: ClusterName, reads: KubeReads, { membership }: EtcdReads): readonly string[] {
   const listed = membership.known ? membership.members.map((m) => ourName(cluster, m)) : [];
-  const inStatus = (half.cluster.status?.members ?? []).map(({ name }) => name);
-  const withObjects = [...half.pods, ...half.tickets].filter(isOf(cluster)).map(memberOf);
-  return unique([...listed, ...inStatus, ...withObjects]).filter((name) => claimOf(half, name) === undefined);
+  const inStatus = (reads.cluster.status?.members ?? []).map(({ name }) => name);
+  const withObjects = [...reads.pods, ...reads.tickets].filter(isOf(cluster)).map(memberOf);
+  return unique([...listed, ...inStatus, ...withObjects]).filter((name) => claimOf(reads, name) === undefined);
 }
 
 /**
- * Whether this look needs the connections between members. Each voter sends them in a long page of metrics, so the operator asks only when a
+ * Whether this observation needs the connections between members. Each voter sends them in a long page of metrics, so the operator asks only when a
  * decision can depend on them:
  * - a member is possibly down, or enters or leaves the cluster,
  * - members are about to restart,
@@ -207,7 +209,7 @@ function isInQuestion({ nodes }: Pick<Observed, 'nodes'>, { answer, pod, claim }
 }
 
 /**
- * Whether this look compares the data of the voters. For that, a member answers no client for about 3 s for each GB. So the pauses between two
+ * Whether this observation compares the data of the voters. For that, a member answers no client for about 3 s for each GB. So the pauses between two
  * comparisons get longer, up to five minutes, until another voter starts, or there is another reason.
  */
 export function needsComparison(o: Observed, last: Comparison | undefined): boolean {

@@ -100,7 +100,7 @@ const notPulled = (image: string): string =>
 export const withEarlierDetails = (now: ContainerFacts, before: ContainerFacts): ContainerFacts =>
   now.state === 'pending' ? { ...now, message: steadyWords(now.message, before.message) } : now;
 
-/** Keeps the words of the last look where today's are the same without details. Else the status would change each time. */
+/** Keeps the words of the last observation where today's are the same without details. Else the status would change each time. */
 export const steadyWords = (now: string, before: string | undefined): string =>
   before?.startsWith(`${now}: `) === true ? before : now;
 

@@ -72,7 +72,7 @@ export function containersToRead(pod: Pod, known: ImagePodFacts | undefined): re
     .filter((name) => isOfVersion(pod, name) && !knownVersions.includes(versionOfContainer(pod, name)));
 }
 
-/** Keeps the versions of the last look: the operator reads each log only once, and the log is possibly deleted by now. */
+/** Keeps the versions of the last observation: the operator reads each log only once, and the log is possibly deleted by now. */
 export function withHeard(now: ImagePodFacts, before: ImagePodFacts | undefined): ImagePodFacts {
   if (now.uid !== before?.uid) return now;
   const images = now.images.map((image, i) => {

@@ -1,4 +1,4 @@
-// A member as one look saw it: its objects, its place in the membership list, and its own answer.
+// A member as one observation saw it: its objects, its place in the membership list, and its own answer.
 import { annotations } from '../../../crd/labels.ts';
 import type { ConfigMap, Service } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
@@ -30,7 +30,7 @@ export interface Member {
   readonly restorePod?: RestorePodFacts;
   readonly ticket?: TicketFacts;
   readonly service?: ServiceFacts;
-  /** The Service was deleted: the address that it had at the last look. */
+  /** The Service was deleted: the address that it had at the last observation. */
   readonly formerClusterIP?: string;
   readonly latch: Latch;
   readonly listed?: ListedMember;

@@ -1,4 +1,4 @@
-// One look at a cluster: everything that a decision can use. It is frozen, and it can be saved as JSON.
+// One observation of a cluster: everything that a decision can use. It is frozen, and it can be saved as JSON.
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { Budget, Service } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
@@ -55,7 +55,7 @@ export interface Observed {
   readonly restoreAsked?: RestoreAsked;
   /** The member that gets the data of a snapshot while the old members serve. It has a PVC, and belongs to the cluster only later. */
   readonly successor?: Member;
-  /** Random names for new members. They are part of the look, so that the same look always leads to the same plan. */
+  /** Random names for new members. They are part of the observation, so that the same observation always leads to the same plan. */
   readonly freshNames: readonly string[];
   /** A random token for a new cluster. */
   readonly freshToken: string;
@@ -63,14 +63,14 @@ export interface Observed {
   readonly restart?: Restart;
   /** What all other open EtcdOperations ask for, the oldest first. Absent if there are none. */
   readonly tasks?: readonly Task[];
-  /** Absent at the first look. */
-  readonly earlier?: EarlierLook;
+  /** Absent at the first observation. */
+  readonly earlier?: EarlierObservation;
   /** `plan`: the reason of the plan whose act was refused last. `message`: the words of Kubernetes or etcd. Absent after the act succeeds. */
   readonly refused?: { readonly plan: string; readonly message: string };
 }
 
-/** What the last look saw. */
-export interface EarlierLook {
+/** What the last observation saw. */
+export interface EarlierObservation {
   readonly now: number;
   /** When the status got new sizes; milliseconds since the epoch. */
   readonly numbersAt: number;
@@ -78,26 +78,26 @@ export interface EarlierLook {
   readonly learners: Readonly<Record<string, number>>;
   /** By member ID (hex) and cluster version: how many raft snapshots the process had written when the operator first saw it. */
   readonly raftSnapshots?: Readonly<Record<string, number>>;
-  /** By streak (assess/streaks.ts): since when every look has seen it; milliseconds since the epoch. */
-  readonly since: Streaks;
+  /** By timer (assess/timers.ts): since when every observation has seen it; milliseconds since the epoch. */
+  readonly since: Timers;
   /** The member (hex ID) that leadership moved away from in the last ten minutes, and how often in a row. */
   readonly moved?: { readonly from: string; readonly times: number };
   /** Kubernetes has refused the Pods that check new images, in the last five minutes and for this generation of the spec. */
   readonly imagePodsRefused?: { readonly generation: number | undefined; readonly message: string };
 }
 
-// What the operator times: a state that counts only after every look has seen it for some time.
+// What the operator times: a state that counts only after every observation has seen it for some time.
 
-/** When each streak began, in milliseconds since the epoch. The key has its kind, then the hex IDs or names of its members. */
-export type Streaks = {
-  readonly [streak: `${StreakKind} ${string}`]: number;
+/** When each timer began, in milliseconds since the epoch. The key has its kind, then the hex IDs or names of its members. */
+export type Timers = {
+  readonly [timer: `${TimerKind} ${string}`]: number;
   /** Voters answer different membership lists. */
   readonly diverged?: number;
 };
 
-export type Streak = keyof Streaks;
+export type Timer = keyof Timers;
 
-export type StreakKind =
+export type TimerKind =
   | 'down' // A voter is down.
   | 'unwell' // A voter answers, but serves no clients.
   | 'stuck' // A learner gets no nearer to the leader.

@@ -211,10 +211,10 @@ const whyRejected = ({ name }: ScheduleFacts): Verdict => ({
 });
 
 function whyLate({ name, lastSnapshot }: ScheduleFacts): Verdict {
-  const look = `The status of EtcdSnapshotSchedule ${name} says why.`;
+  const where = `The status of EtcdSnapshotSchedule ${name} says why.`;
   if (lastSnapshot === undefined)
-    return { status: 'False', reason: 'NoSnapshot', message: `No good snapshot of this cluster exists. ${look}` };
-  const message = `The last good snapshot is from ${rfc3339(lastSnapshot.at)}. ${look}`;
+    return { status: 'False', reason: 'NoSnapshot', message: `No good snapshot of this cluster exists. ${where}` };
+  const message = `The last good snapshot is from ${rfc3339(lastSnapshot.at)}. ${where}`;
   return { status: 'False', reason: 'SnapshotTooOld', message };
 }
 

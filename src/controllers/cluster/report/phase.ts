@@ -7,7 +7,7 @@ import { isRaised } from '../assess/alarms.ts';
 import { isReturning } from '../assess/down.ts';
 import { hasStarted, isRecovering, latchedClusterID } from '../assess/identity.ts';
 import { isHealthy, isLearner, presumedVoters } from '../assess/members.ts';
-import { newcomers } from '../assess/newcomers.ts';
+import { newMembers } from '../assess/new-members.ts';
 import { isOutdated, isPostponed, membersBehind } from '../assess/outdated.ts';
 import { isDefragmenting } from '../assess/space.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
@@ -36,7 +36,7 @@ const applies: Readonly<Record<Phase, (o: Observed, plan: Plan, failure?: Failur
     isRaised(o, 'CORRUPT') ||
     presumedVoters(o).some((m) => !isHealthy(m) && !isDefragmenting(m) && m.name !== rolloutStatus(o)?.member),
   Updating: (o, plan) => !isOnPurpose(plan) && (isBehindSpec(o) || rolloutStatus(o)?.member !== undefined),
-  Scaling: (o) => presumedVoters(o).length !== wantedSize(o) || newcomers(o).length > 0 || o.members.some(isLearner),
+  Scaling: (o) => presumedVoters(o).length !== wantedSize(o) || newMembers(o).length > 0 || o.members.some(isLearner),
   Waiting: (o, plan) => plan.kind === 'wait' && (!isOnPurpose(plan) || isBehindSpec(o)),
   Healthy: () => true,
 };

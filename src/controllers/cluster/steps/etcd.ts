@@ -1,4 +1,4 @@
-// Steps that change the membership, the version, the alarms or the databases of etcd. Each request goes to a member that has answered in this look.
+// Steps that change the membership, the version, the alarms or the databases of etcd. Each request goes to a member that has answered in this observation.
 import { Bug } from '../../../errors.ts';
 import { endpointOf, fromHex } from '../../../etcd/endpoint.ts';
 import type { Alarm } from '../../../etcd/etcd.ts';
@@ -89,7 +89,7 @@ export const moveLeaderTo = (next: Member, { name }: Member): MembershipStep => 
   via: name,
 });
 
-/** With the identity from this look: the client refuses the call if another member answers at this address now. */
+/** With the identity from this observation: the client refuses the call if another member answers at this address now. */
 export function endpoint(o: Observed, name: string) {
   const member = o.members.find((m) => m.name === name);
   const host = member?.pod?.ip;

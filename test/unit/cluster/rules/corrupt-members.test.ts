@@ -41,7 +41,7 @@ const corrupt = (short: string, is: Partial<Reachable> = {}) => well(short, is, 
 const [a, b, c] = [well('a'), well('b'), corrupt('c')];
 const differ = compared({ a: 'x', b: 'x', c: 'y' });
 
-/** The last look has seen the same leader. */
+/** The last observation has seen the same leader. */
 const ledBy = (short: string) => since(`leads ${short}1`, 250);
 const apart = { activePeers: ['a1', 'b1'] };
 const large = { dbSize: 101 * mebi };

@@ -5,7 +5,7 @@ import type { Observed } from '../../../../src/controllers/cluster/observed/obse
 import { defragmentation } from '../../../../src/controllers/cluster/rules/upkeep/defragmentation.ts';
 import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { conditions } from '../../../../src/controllers/cluster/report/conditions.ts';
-import { plan } from '../../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { asking, filled, noSpace } from '../../../support/full.ts';
 import {
   down,
@@ -134,7 +134,7 @@ describe('a restart gives space back', () => {
       reason: 'RestartingMember',
       steps: ['EvictPod shop-bbbbb'],
     });
-    const verdicts = conditions(o, plan(o)).filter(({ type }) => type === 'UpToDate');
+    const verdicts = conditions(o, planCluster(o)).filter(({ type }) => type === 'UpToDate');
     expect(verdicts).toMatchObject([{ status: 'False' }]);
     expect([rollout.decide(o)?.message, verdicts[0]?.message]).toMatchSnapshot();
   });

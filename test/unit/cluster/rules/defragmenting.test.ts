@@ -1,6 +1,6 @@
 // A member that defragments its database answers no client. The operator waits for it.
 import { describe, expect, test } from '@jest/globals';
-import { plan } from '../../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { defragmenting } from '../../../../src/controllers/cluster/rules/safety/defragmenting.ts';
 import { defragments } from '../../../support/full.ts';
 import { member, members, observed, running, voter, type MemberModifier } from '../../../support/observed.ts';
@@ -38,7 +38,7 @@ describe('a member that defragments its database', () => {
 
   test('is neither down nor replaced', () => {
     const long = { now: o.now, numbersAt: 0, learners: {}, since: { 'down c1': 0 } };
-    expect(plan({ ...o, earlier: long })).toMatchObject({ kind: 'wait', reason: 'Defragmenting', held: [] });
+    expect(planCluster({ ...o, earlier: long })).toMatchObject({ kind: 'wait', reason: 'Defragmenting', held: [] });
   });
 
   test('is the reason why an only member answers no client', () => {
@@ -46,6 +46,6 @@ describe('a member that defragments its database', () => {
       ...all,
       membership: { known: false, why: 'no member answers a linearizable read' },
     }));
-    expect(plan(only)).toMatchObject({ kind: 'wait', reason: 'Defragmenting' });
+    expect(planCluster(only)).toMatchObject({ kind: 'wait', reason: 'Defragmenting' });
   });
 });

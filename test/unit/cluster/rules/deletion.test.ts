@@ -1,6 +1,6 @@
 // The deletion of a cluster: which PVCs are deleted or stay, and when the operator removes its finalizer.
 import { describe, expect, test } from '@jest/globals';
-import { plan, rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
+import { planCluster, rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
 import { deletion } from '../../../../src/controllers/cluster/rules/objects/deletion.ts';
 import { deleting, ourFinalizer as ours, whenDeleted, withFinalizers } from '../../../support/deletion.ts';
 import { nodeIs } from '../../../support/fates.ts';
@@ -158,11 +158,11 @@ describe('deletion', () => {
   test('a refused deletion holds back all other rules: no Pod is created again', () => {
     const o = observed(deletes, deleting(ours), members(member('a', voter(), noPod())));
     const refused = { ...o, refused: { plan: 'DeletingPVCs', message: 'forbidden' } };
-    expect(plan(refused)).toMatchObject({ kind: 'act', reason: 'DeletingPVCs' });
+    expect(planCluster(refused)).toMatchObject({ kind: 'act', reason: 'DeletingPVCs' });
   });
 
   test('a paused cluster can be deleted', () => {
-    expect(plan(observed(deletes, deleting(ours), withSpec({ paused: true })))).toMatchObject({
+    expect(planCluster(observed(deletes, deleting(ours), withSpec({ paused: true })))).toMatchObject({
       reason: 'DeletingPVCs',
     });
   });

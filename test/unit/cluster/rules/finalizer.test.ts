@@ -1,6 +1,6 @@
 // The finalizer is on the cluster exactly while PVCs are to be deleted with it.
 import { expect, test } from '@jest/globals';
-import { plan } from '../../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { finalizer } from '../../../../src/controllers/cluster/rules/objects/finalizer.ts';
 import { deleting, ourFinalizer as ours, whenDeleted, withFinalizers } from '../../../support/deletion.ts';
 import { member, members, noClaim, observed, unborn, voter, withSpec } from '../../../support/observed.ts';
@@ -36,5 +36,5 @@ table(finalizer, {
 });
 
 test('the finalizer is set before the names of the first members are chosen', () => {
-  expect(plan(observed(unborn, deletes))).toMatchObject({ reason: 'SettingFinalizer' });
+  expect(planCluster(observed(unborn, deletes))).toMatchObject({ reason: 'SettingFinalizer' });
 });

@@ -1,7 +1,7 @@
 // Size 0: no member runs, no member is removed, and the status reports no fault.
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
-import { plan } from '../../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { bootstrap } from '../../../../src/controllers/cluster/rules/birth/bootstrap.ts';
 import { hibernate } from '../../../../src/controllers/cluster/rules/birth/hibernate.ts';
 import { pods } from '../../../../src/controllers/cluster/rules/birth/pods.ts';
@@ -157,12 +157,12 @@ describe('hibernate', () => {
 
 describe('at size 0', () => {
   const reasonOf = (o: Observed) => {
-    const { kind, reason } = plan(o);
+    const { kind, reason } = planCluster(o);
     return `${kind} ${reason}`;
   };
 
   test('the plan is settled when no member runs', () => {
-    expect(plan(observed(allStopped))).toEqual({
+    expect(planCluster(observed(allStopped))).toEqual({
       kind: 'settled',
       reason: 'Hibernated',
       message: expect.stringContaining('3 PVCs'),
@@ -172,7 +172,7 @@ describe('at size 0', () => {
 
   test('another report comes before `Hibernated`', () => {
     const o = observed(allStopped, withSpec({ deletionProtection: true }), (o) => ({ ...o, protection: 'absent' }));
-    expect(plan(o)).toMatchObject({ kind: 'wait', reason: 'ProtectionMissing', held: [] });
+    expect(planCluster(o)).toMatchObject({ kind: 'wait', reason: 'ProtectionMissing', held: [] });
   });
 
   test('no member is created', () => {
@@ -201,7 +201,7 @@ describe('at size 0', () => {
 
 describe('with a size again', () => {
   test.each([1, 3, 5])('%i, all Pods are created at once', (size) => {
-    expect(plan(observed(allStopped, withSpec({ size })))).toMatchObject({
+    expect(planCluster(observed(allStopped, withSpec({ size })))).toMatchObject({
       reason: 'CreatingPods',
       steps: ['a', 'b', 'c'].flatMap((short) =>
         ['WriteTicket', 'CreatePod'].map((kind) => ({ kind, member: member(short).name })),

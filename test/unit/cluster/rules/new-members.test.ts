@@ -1,6 +1,6 @@
 // New members that wait for something: they follow the spec, and the status says when a person must act.
 import { expect, test } from '@jest/globals';
-import { plan } from '../../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { pods } from '../../../../src/controllers/cluster/rules/birth/pods.ts';
 import { scale } from '../../../../src/controllers/cluster/rules/members/scale.ts';
 import { storageHash } from '../../../../src/controllers/cluster/desired/pod.ts';
@@ -124,7 +124,7 @@ test.each([
   ['Pods', 'CreatingPods', [member('e', noPod())]],
 ])('a quota refuses %s of more members: a member that is ready joins meanwhile', (_, reason, others) => {
   const o = observed(five, members(...three, member('d', held()), ...others));
-  expect(plan(o).reason).toBe(reason);
+  expect(planCluster(o).reason).toBe(reason);
   const refused = { plan: reason, message: 'exceeded quota' };
-  expect(plan({ ...o, refused }).reason).toBe('AddingLearner');
+  expect(planCluster({ ...o, refused }).reason).toBe('AddingLearner');
 });

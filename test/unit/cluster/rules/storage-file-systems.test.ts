@@ -1,6 +1,6 @@
 // The file system grows after the volume. The kubelet grows it for the Pod that runs, or, with some drivers, for a new Pod.
 import { expect, test } from '@jest/globals';
-import { plan } from '../../../../src/controllers/cluster/plan.ts';
+import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
 import { storage } from '../../../../src/controllers/cluster/rules/change/storage.ts';
 import { since } from '../../../support/fates.ts';
 import { members, nameOf, observed, pod, type MemberModifier } from '../../../support/observed.ts';
@@ -80,6 +80,6 @@ test.each(['a', 'b'])('if the file system of %s needs a new Pod, that Pod is rep
   const made = (short: string) => onVolume(short, earlier, ...(short === which ? [pending] : []));
   const o = observed(wants('16Gi'), expandable, members(made('a'), made('b'), made('c')));
   const reason = which === 'a' ? 'MovingLeader' : 'RestartingMember';
-  expect(plan(o)).toMatchObject({ reason, held: [{ reason: 'WaitingForVolume' }] });
-  expect(plan(o).message).toContain(nameOf(which));
+  expect(planCluster(o)).toMatchObject({ reason, held: [{ reason: 'WaitingForVolume' }] });
+  expect(planCluster(o).message).toContain(nameOf(which));
 });

@@ -4,7 +4,7 @@ import { milliseconds, rfc3339 } from '../../../../values/time.ts';
 import { clusterName, hasStarted, latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { isReadyToStart, isVoter, listedPeers, namesOf } from '../../assess/members.ts';
-import { isBlocked, isOverdue } from '../../assess/newcomers.ts';
+import { isBlocked, isOverdue } from '../../assess/new-members.ts';
 import { troubleOf } from '../../assess/troubles.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { joinTicket, newTicket } from '../../desired/ticket.ts';

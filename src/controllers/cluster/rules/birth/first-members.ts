@@ -6,7 +6,7 @@ import { listedShortly } from '../../../../values/sentence.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { areFirstMembersFinal } from '../../assess/identity.ts';
 import { isReadyToStart, namesOf } from '../../assess/members.ts';
-import { isWithoutNode } from '../../assess/newcomers.ts';
+import { isWithoutNode } from '../../assess/new-members.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { firstMembersOf, type Choice } from '../../gates/new-members.ts';
 import { act, actIfAny, wait, type Rule, type Verdict } from '../../gates/rule.ts';

@@ -24,7 +24,7 @@ export const integrity: Rule = {
   name: 'integrity',
   does: 'Compares the data of members, and notes which ones have other data than most voters.',
   avoids: 'Clients read wrong data, or a member is replaced while it is unknown whose data is right.',
-  decide: (o) => noteFailedChecks(o) ?? acceptEqual(o) ?? noteDifferent(o) ?? noteSuspects(o) ?? report(o),
+  decide: (o) => noteFailedChecks(o) ?? acceptEqual(o) ?? noteDifferent(o) ?? noteSuspects(o) ?? reportDifferentData(o),
 };
 
 /** Before any rule deletes the Pod, which has the only proof. After the next compaction the member would start, and serve wrong data. */
@@ -59,7 +59,7 @@ function noteSuspects(o: Observed): Verdict | undefined {
   return actIfAny('ComparingData', message, down.flatMap(noteOther));
 }
 
-function report(o: Observed): Verdict | undefined {
+function reportDifferentData(o: Observed): Verdict | undefined {
   const wrong = outvoted(o);
   if (wrong.length > 0) return reportOutvoted(o, wrong);
   if (isUndecided(o)) return reportUndecided(o);

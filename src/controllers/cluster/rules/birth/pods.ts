@@ -3,7 +3,7 @@
 import { listedShortly } from '../../../../values/sentence.ts';
 import { startsUnchecked } from '../../assess/comparison.ts';
 import { mayHavePod } from '../../assess/data.ts';
-import { hasStarted, isFormer, isNewcomer, wasKnown } from '../../assess/identity.ts';
+import { hasStarted, isFormer, isNewMember, wasKnown } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { isReadyToStart, namesOf } from '../../assess/members.ts';
 import { differs, hasSameSpec, needsNewPod } from '../../assess/outdated.ts';
@@ -87,9 +87,9 @@ const runsNowhere = (o: Observed, m: Member): boolean =>
 
 function withCurrentSpec(o: Observed, m: Member): Step[] {
   if (!followsSpec(o, m.name)) return [];
-  const version = isNewcomer(o, m) ? versionOfNew(o) : (versionBefore(o, m) ?? versionAllowedNow(o, m));
+  const version = isNewMember(o, m) ? versionOfNew(o) : (versionBefore(o, m) ?? versionAllowedNow(o, m));
   // Another image keeps the Pod, and with it the data in memory.
-  if (version === undefined || (isInMemory(o, m) && !isNewcomer(o, m) && needsNewPod(o, m, version))) return [];
+  if (version === undefined || (isInMemory(o, m) && !isNewMember(o, m) && needsNewPod(o, m, version))) return [];
   return differs(o, m, version) ? stepsToUpdate(o, m, version, deletePod) : [];
 }
 
@@ -105,7 +105,7 @@ function versionBefore(o: Observed, m: Member): string | undefined {
 
 /** A new member lacks a node, a volume or an image. Others run with the same spec, but where they are. */
 const isUnready = (o: Observed, m: Member): boolean =>
-  isNewcomer(o, m) && !isReadyToStart(m) && (mayHavePod(o, m) || isInMemory(o, m));
+  isNewMember(o, m) && !isReadyToStart(m) && (mayHavePod(o, m) || isInMemory(o, m));
 
 const runsTheSame = (other: Member, m: Member): boolean =>
   other.pod?.container.state === 'running' && hasSameSpec(other, m);

@@ -4,7 +4,7 @@ import { annotations } from '../../../../crd/labels.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { isReadyToStart } from '../../assess/members.ts';
-import { hasOtherClaim } from '../../assess/newcomers.ts';
+import { hasOtherClaim } from '../../assess/new-members.ts';
 import { survivorOf } from '../../assess/survivor.ts';
 import { troubleOf } from '../../assess/troubles.ts';
 import { canGrow } from '../../assess/volumes.ts';

@@ -20,10 +20,10 @@ import {
   namesOf,
   voterCount,
 } from '../../assess/members.ts';
-import { newcomers } from '../../assess/newcomers.ts';
+import { newMembers } from '../../assess/new-members.ts';
 import { isBehind, isOutdated, needsNewPod } from '../../assess/outdated.ts';
 import { isAskedToRestart, whoAsks, whyRestart as whyRestartAnyway } from '../../assess/restart.ts';
-import { downStreak, seenFor, unwellStreak } from '../../assess/streaks.ts';
+import { downTimer, seenFor, unwellTimer } from '../../assess/timers.ts';
 import { changedFields, trialOf } from '../../assess/trial.ts';
 import { fullTroubleOf } from '../../assess/troubles.ts';
 import { downgradeTo, nextVersionOf } from '../../assess/upgrade-path.ts';
@@ -119,7 +119,7 @@ function waitForLast(o: Observed, voters: readonly Member[]): Verdict | undefine
 
 /** Members that are about to leave need no restart. Other rules report who joins and who leaves. */
 function waitForMembers(o: Observed, behind: readonly Member[]): Verdict | undefined {
-  const isMoving = o.members.some(isLearner) || newcomers(o).length > 0 || leavingMembers(o).size > 0;
+  const isMoving = o.members.some(isLearner) || newMembers(o).length > 0 || leavingMembers(o).size > 0;
   if (!isMoving && voterCount(o) === wantedSize(o)) return undefined;
   return wait('WaitingToRestart', whyRestart(o, behind), {
     next: 'Members restart when new members have joined and old members have left.',
@@ -186,7 +186,7 @@ function isFollowing(o: Observed, m: Member): boolean {
   );
 }
 
-/** This look has read metrics, from the port that the kubelet probes. */
+/** This observation has read metrics, from the port that the kubelet probes. */
 const answersProbes = (m: Member): boolean => answerOf(m)?.activePeers !== undefined && m.pod?.needsProbes !== true;
 
 /** A member that does not work loses nothing by a restart, and the new spec perhaps repairs it. */
@@ -199,7 +199,7 @@ function restartUnwell(o: Observed, unready: readonly Member[]): Verdict | undef
 }
 
 /** The member answers, so it is seen to be unwell. */
-const isSeenUnwell = (o: Observed, m: Member): boolean => m.answer.reachable && seenFor(o, unwellStreak(m), unwellMs);
+const isSeenUnwell = (o: Observed, m: Member): boolean => m.answer.reachable && seenFor(o, unwellTimer(m), unwellMs);
 
 /** The new Pod is created at once. Its age then shows that the member was down before. */
 function isRestartable(o: Observed, m: Member): boolean {
@@ -210,7 +210,7 @@ function isRestartable(o: Observed, m: Member): boolean {
     version !== undefined &&
     needsNewPod(o, m, version) &&
     isDown(o, m) &&
-    seenFor(o, downStreak(m), unwellMs)
+    seenFor(o, downTimer(m), unwellMs)
   );
 }
 

@@ -15,8 +15,8 @@ import {
   voterCount,
   whyNoLeader,
 } from '../../assess/members.ts';
-import { heldNewcomers, learnerOf, mayAdd, mayVote, newcomers, replacements } from '../../assess/newcomers.ts';
-import { leadsStreak, seenSince } from '../../assess/streaks.ts';
+import { heldNewMembers, learnerOf, mayAdd, mayVote, newMembers, replacements } from '../../assess/new-members.ts';
+import { leadsTimer, seenSince } from '../../assess/timers.ts';
 import { whoIsNot } from '../../assess/troubles.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { corruptVoters, isCopyInDoubt, isWithoutRoom, leavesFirst } from '../../gates/corrupt.ts';
@@ -69,8 +69,8 @@ function removeLost(o: Observed): Verdict | undefined {
 
 /** With the cause for the first member only. The others have this text when it is their turn. */
 function waitForReplacement(o: Observed, first: Member, others: readonly Member[], next: string): Verdict {
-  const ready = heldNewcomers(o);
-  const coming = newcomers(o).filter((m) => !ready.includes(m));
+  const ready = heldNewMembers(o);
+  const coming = newMembers(o).filter((m) => !ready.includes(m));
   const lacks = coming.length === 0 ? '' : ` ${whoIsNot('ready', o, coming)}.`;
   return wait('WaitingForReplacement', `${first.name} must be replaced${becauseOf(o, first)}.${lacks}`, {
     next: others.length === 0 ? next : `${next} Then the operator replaces ${namesOf(others)}.`,
@@ -145,7 +145,7 @@ const whenReady = (o: Observed, m: Member): string => (leavesFirst(o, m) ? 'is r
 /** A write can still be on its way to the old leader. */
 function waitForNewLeader(o: Observed, m: Member): Verdict | undefined {
   const leader = leaderOf(o);
-  if (leader === undefined || seenSince(o, leadsStreak(leader)) !== undefined) return undefined;
+  if (leader === undefined || seenSince(o, leadsTimer(leader)) !== undefined) return undefined;
   return wait('WaitingForLeader', `${leader.name} has just become the leader.`, {
     next: removedWhen(o, m, 'the others have seen that'),
   });

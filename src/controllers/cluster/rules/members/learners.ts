@@ -16,8 +16,8 @@ import {
   voterCount,
   whyNoLeader,
 } from '../../assess/members.ts';
-import { heldNewcomers, mayVote, newcomers } from '../../assess/newcomers.ts';
-import { quietStreak, seenFor, seenSince, silentStreak, stuckStreak } from '../../assess/streaks.ts';
+import { heldNewMembers, mayVote, newMembers } from '../../assess/new-members.ts';
+import { quietTimer, seenFor, seenSince, silentTimer, stuckTimer } from '../../assess/timers.ts';
 import { fullTroubleOf, whoIsNot } from '../../assess/troubles.ts';
 import { wantedSize } from '../../assess/wanted.ts';
 import { becauseOf, leavingOf, type Leaving } from '../../gates/leaving.ts';
@@ -82,7 +82,7 @@ function waitForAnswer(o: Observed, m: Member): Verdict {
 /** From 3.6 on, etcd can refuse the second announcement until the log has another entry. In an idle cluster none follows. */
 function writeEntry(o: Observed, m: Member): Verdict | undefined {
   const [leader, after] = [leaderOf(o), raftIndexOf(o)];
-  const isDue = seenFor(o, quietStreak(m, after), quietMs) && !seenFor(o, silentStreak(m), otherCauseMs);
+  const isDue = seenFor(o, quietTimer(m, after), quietMs) && !seenFor(o, silentTimer(m), otherCauseMs);
   if (leader === undefined || !isDue) return undefined;
   return act(
     'WritingEntries',
@@ -96,7 +96,7 @@ const quietMs = 3_000;
 
 /**
  * One entry is enough. If it did not help, the learner has another problem. On a busy machine, and while the plan waits for a person, ten seconds
- * can pass between two looks. So a shorter time would leave out the entry.
+ * can pass between two observations. So a shorter time would leave out the entry.
  */
 const otherCauseMs = 30_000;
 
@@ -107,13 +107,13 @@ function outlook({ cluster: { spec } }: Observed): string {
     : `If the learner makes no progress for ${replaceAfter}, the operator replaces it.`;
 }
 
-/** At the first look without an answer the time is not known yet. */
+/** At the first observation without an answer the time is not known yet. */
 function untilReplaced(o: Observed, m: Member, held: Held): Held {
-  const [since, after] = [seenSince(o, stuckStreak(m)), replaceAfterMs(o.cluster.spec)];
+  const [since, after] = [seenSince(o, stuckTimer(m)), replaceAfterMs(o.cluster.spec)];
   return since === undefined || after === undefined ? held : waitUntil(since + after, held);
 }
 
-/** The exact number changes at every look, and each change would be another write of the status. */
+/** The exact number changes at every observation, and each change would be another write of the status. */
 const roughly = (entries: number): string => String(Number(entries.toPrecision(1)));
 
 function wasCaughtUp(o: Observed, m: Member): boolean {
@@ -131,7 +131,7 @@ function waitForOthers(o: Observed, m: Member): Verdict | undefined {
     });
   }
   // Two voters tolerate no failure, so the third member must be ready to follow at once.
-  const third = voters > 1 || wantedSize(o) < 3 || heldNewcomers(o).length > 0;
+  const third = voters > 1 || wantedSize(o) < 3 || heldNewMembers(o).length > 0;
   if (third) return undefined;
   return wait(
     'WaitingForThirdMember',
@@ -141,7 +141,7 @@ function waitForOthers(o: Observed, m: Member): Verdict | undefined {
 }
 
 function whatThirdLacks(o: Observed): string {
-  const coming = newcomers(o);
+  const coming = newMembers(o);
   return coming.length === 0 ? '' : ` ${whoIsNot('ready', o, coming)}.`;
 }
 

@@ -3,7 +3,7 @@
 import { listed } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { isStray, leaderOf, whyNoLeader } from '../../assess/members.ts';
-import { divergedStreak, seenFor, seenSince, strayStreak } from '../../assess/streaks.ts';
+import { divergedTimer, seenFor, seenSince, strayTimer } from '../../assess/timers.ts';
 import { containerName } from '../../desired/container.ts';
 import { act, stalled, wait, waitUntil, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { ListedMember } from '../../observed/answer.ts';
@@ -25,7 +25,7 @@ const lacksOneList = { lacks: ['one membership list'] } as const;
 function diverged(o: Observed): Verdict | undefined {
   if (!o.membership.known || o.membership.disagreeing === undefined) return undefined;
   const lists = o.membership.disagreeing.join('; ');
-  if (seenSince(o, divergedStreak) === undefined)
+  if (seenSince(o, divergedTimer) === undefined)
     return wait('WaitingForAgreement', `Not all members answer the same membership list yet: ${lists}.`, {
       next: 'The operator looks again in a moment.',
       ...lacksOneList,
@@ -48,7 +48,7 @@ const strayTime = `${String(strayMs / 1000)} s`;
 
 /** The learner has no data, and etcd allows no other learner beside it. */
 function removeStray(o: Observed): Verdict | undefined {
-  const stray = o.foreign.find((m) => isStray(m) && seenFor(o, strayStreak(m), strayMs));
+  const stray = o.foreign.find((m) => isStray(m) && seenFor(o, strayTimer(m), strayMs));
   if (stray === undefined) return undefined;
   const via = leaderOf(o)?.name;
   if (via === undefined)
@@ -83,7 +83,7 @@ function inWords({ id, name, isLearner, peerURLs }: ListedMember): string {
 function waitForStray(o: Observed): Verdict | undefined {
   const stray = o.foreign.find(isStray);
   if (stray === undefined) return undefined;
-  const since = seenSince(o, strayStreak(stray)) ?? o.now;
+  const since = seenSince(o, strayTimer(stray)) ?? o.now;
   const held = wait(
     'ForeignLearner',
     `Another tool added ${inWords(stray)}, which has not started. No other learner can join now.`,

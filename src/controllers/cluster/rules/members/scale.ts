@@ -1,8 +1,8 @@
 // New members are prepared side by side, and join etcd one after another. The rule `departures` removes voters.
 import { listedShortly } from '../../../../values/sentence.ts';
-import { isNewcomer } from '../../assess/identity.ts';
+import { isNewMember } from '../../assess/identity.ts';
 import { isHealthy, isReadyToStart, isVoter, leaderOf, namesOf, whyNoLeader } from '../../assess/members.ts';
-import { hasOtherStorage, heldNewcomers, isOverdue, learnerOf, mayAdd, newcomers } from '../../assess/newcomers.ts';
+import { hasOtherStorage, heldNewMembers, isOverdue, learnerOf, mayAdd, newMembers } from '../../assess/new-members.ts';
 import { whoIsNot } from '../../assess/troubles.ts';
 import { downgradeTo } from '../../assess/upgrade-path.ts';
 import { wantedSize } from '../../assess/wanted.ts';
@@ -23,7 +23,7 @@ export const scale: Rule = {
     if (!o.membership.known) return undefined;
     const settled = stayingVoters(o).length + (stayingLearner(o) === undefined ? 0 : 1);
     const places = wantedSize(o) - settled;
-    const missing = places - newcomers(o).length;
+    const missing = places - newMembers(o).length;
     return removeSpare(o, -missing) ?? (places > 0 ? grow(o, missing) : undefined);
   },
 };
@@ -36,10 +36,10 @@ const grow = (o: Observed, missing: number): Verdict | undefined =>
  * not ready go first.
  */
 function removeSpare(o: Observed, count: number): Verdict | undefined {
-  const unwanted = [...newcomers(o)]
+  const unwanted = [...newMembers(o)]
     .sort((a, b) => Number(isReadyToStart(a)) - Number(isReadyToStart(b)))
     .slice(0, Math.max(0, count));
-  const unfit = o.members.filter((m) => isNewcomer(o, m) && !newcomers(o).includes(m));
+  const unfit = o.members.filter((m) => isNewMember(o, m) && !newMembers(o).includes(m));
   return (
     deleteNew('that are no longer needed', unwanted) ??
     deleteNew(
@@ -98,10 +98,10 @@ function purpose(o: Observed): string {
 }
 
 function addLearner(o: Observed): Verdict | undefined {
-  const coming = newcomers(o);
+  const coming = newMembers(o);
   // The rule `departures` says when a member with wrong data leaves.
   if (coming.length === 0 || learnerOf(o) !== undefined || !mayJoin(o)) return undefined;
-  const [ready] = heldNewcomers(o);
+  const [ready] = heldNewMembers(o);
   if (ready === undefined) return waitForReady(o, coming);
   const via = leaderOf(o)?.name;
   if (via === undefined || !mayAdd(o)) {

@@ -13,7 +13,7 @@ import {
   neverJoined,
   whyNoLeader,
 } from '../../assess/members.ts';
-import { seenFor, seenSince, stuckStreak } from '../../assess/streaks.ts';
+import { seenFor, seenSince, stuckTimer } from '../../assess/timers.ts';
 import { changedFields } from '../../assess/trial.ts';
 import { fullTroubleOf, nodeTrouble } from '../../assess/troubles.ts';
 import { joinTicket } from '../../desired/ticket.ts';
@@ -72,7 +72,7 @@ function whyNeverStarts(o: Observed, m: Member): string | undefined {
 
 /** Its node stays down, it makes no progress, or the cluster needs no further member. */
 function whyNotWanted(o: Observed, m: Member): string | undefined {
-  const isStranded = isStuck(o, m) && seenFor(o, stuckStreak(m), usualMs);
+  const isStranded = isStuck(o, m) && seenFor(o, stuckTimer(m), usualMs);
   return (isStranded ? nodeTrouble(o, m) : undefined) ?? leavingOf(o, m)?.why;
 }
 
@@ -106,7 +106,7 @@ function waitForJoin(o: Observed, m: Member): Verdict {
     return stalled('RolloutStalled', `The new member ${m.name} does not start with the current spec: ${trouble}.`, {
       action: `Fix or revert ${changedFields(o)}. The operator then continues.`,
     });
-  const isLate = isStuck(o, m) && seenFor(o, stuckStreak(m), usualMs);
+  const isLate = isStuck(o, m) && seenFor(o, stuckTimer(m), usualMs);
   const held = wait(
     'WaitingForLearner',
     `The new member ${m.name} has not joined yet: ${trouble}.`,
@@ -114,7 +114,7 @@ function waitForJoin(o: Observed, m: Member): Verdict {
   );
   const after = replaceAfterMs(o.cluster.spec);
   if (after === undefined || !isLate) return held;
-  return waitUntil((seenSince(o, stuckStreak(m)) ?? o.now) + after, held);
+  return waitUntil((seenSince(o, stuckTimer(m)) ?? o.now) + after, held);
 }
 
 /** A learner joins in about a second. */

@@ -10,7 +10,7 @@ import { mayHavePod, whyDataGone } from '../../assess/data.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { isOnDeadNode, namesOf, presumedVoters } from '../../assess/members.ts';
-import { isBlocked, isOverdue } from '../../assess/newcomers.ts';
+import { isBlocked, isOverdue } from '../../assess/new-members.ts';
 import { isDefragmenting } from '../../assess/space.ts';
 import { awaitsLeader, dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { fullTroublesOf } from '../../assess/troubles.ts';

@@ -1,8 +1,8 @@
 // Since when something was seen: only looks in a row count, and none while paused or without quorum.
 import { describe, expect, test } from '@jest/globals';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
-import type { KubeHalf } from '../../../src/controllers/cluster/observe/kube.ts';
-import { runningStreaks } from '../../../src/controllers/cluster/assess/running-streaks.ts';
+import type { KubeReads } from '../../../src/controllers/cluster/observe/kube.ts';
+import { runningTimers } from '../../../src/controllers/cluster/assess/running-timers.ts';
 import { connectedTo, downVoter, probing, since as sinceWord } from '../../support/fates.ts';
 import {
   exited,
@@ -26,7 +26,7 @@ const bDown = members(member('a', voter(), connectedTo('c')), downVoter('b'), me
 
 describe('what is timed', () => {
   test('is who is down', () => {
-    expect(runningStreaks(observed(bDown))).toEqual(['down b1']);
+    expect(runningTimers(observed(bDown))).toEqual(['down b1']);
   });
 
   describe('of probes', () => {
@@ -34,15 +34,15 @@ describe('what is timed', () => {
     const missed = members(member('a', voter(), probing({ b1: 4 }, 'b')), member('b', voter(), unreachable()));
 
     test('is their number, which begins anew with the next', () => {
-      expect(runningStreaks(observed(told))).toEqual(['probes a1 b1 4', 'apart a1 b1']);
+      expect(runningTimers(observed(told))).toEqual(['probes a1 b1 4', 'apart a1 b1']);
     });
 
     test('is that they do not prove anything, while we do not reach the other', () => {
-      expect(runningStreaks(observed(missed))).toEqual(['probes a1 b1 4', 'unproven a1 b1']);
+      expect(runningTimers(observed(missed))).toEqual(['probes a1 b1 4', 'unproven a1 b1']);
     });
 
     test('is no more than their number once that stands', () => {
-      expect(runningStreaks(observed(missed, sinceWord('probes a1 b1 4', 10_000)))).toEqual(['probes a1 b1 4']);
+      expect(runningTimers(observed(missed, sinceWord('probes a1 b1 4', 10_000)))).toEqual(['probes a1 b1 4']);
     });
   });
 
@@ -51,26 +51,26 @@ describe('what is timed', () => {
     ['answers', [published()], []],
     ['is not known to its peers yet', [unreachable()], ['stuck b1']],
     ['does not run', [published(), exited('it crashed'), unreachable()], ['stuck b1']],
-  ])('of a learner that %s', (_, modifiers, streaks) => {
+  ])('of a learner that %s', (_, modifiers, timers) => {
     const given = members(member('a', voter()), member('b', learner(), ...modifiers));
-    expect(runningStreaks(observed(given)).toSorted()).toEqual(streaks);
+    expect(runningTimers(observed(given)).toSorted()).toEqual(timers);
   });
 
   test('is whom the leader takes for disconnected, of those that are healthy', () => {
     const b = member('b', voter(), connectedTo('a', 'c'));
     const c = member('c', voter(), connectedTo('a'));
-    expect(runningStreaks(observed(members(member('a', voter(), connectedTo('b')), b, c)))).toEqual(['apart a1 c1']);
+    expect(runningTimers(observed(members(member('a', voter(), connectedTo('b')), b, c)))).toEqual(['apart a1 c1']);
   });
 
   test.each([
     ['paused', observed(bDown, withSpec({ paused: true }))],
     ['without quorum: all may be down because of that', observed(bDown, withoutQuorum)],
   ])('is nothing %s', (_, o) => {
-    expect(runningStreaks(o)).toEqual([]);
+    expect(runningTimers(o)).toEqual([]);
   });
 });
 
-const half: KubeHalf = {
+const reads: KubeReads = {
   cluster: observed().cluster,
   pods: [],
   imagePods: [],
@@ -89,19 +89,19 @@ const half: KubeHalf = {
 };
 
 describe('the operator remembers', () => {
-  /** The streaks after looks at b, one each second. Undefined: the look failed. */
+  /** The timers after looks at b, one each second. Undefined: the observation failed. */
   function since(looks: readonly ('down' | 'up' | undefined)[]): Readonly<Record<string, number>> | undefined {
     const memory = new Memory(() => true);
     looks.forEach((b, second) => {
       const at = now + second * 1000;
       const { earlier } = memory.recall(key, at);
-      if (b === undefined) return memory.lookFailed(key);
+      if (b === undefined) return memory.observationFailed(key);
       const seen = {
         ...observed(...(b === 'down' ? [bDown] : [])),
         now: at,
         ...(earlier === undefined ? {} : { earlier }),
       };
-      memory.looked(key, { observed: seen, half, asked: [] });
+      memory.noteObservation(key, { observed: seen, reads, asked: [] });
     });
     return memory.recall(key, now + looks.length * 1000).earlier?.since;
   }
@@ -121,7 +121,7 @@ describe('the operator remembers', () => {
     const memory = new Memory(() => true);
     const step = { kind: 'MoveLeader', member: 'b', memberID: 'b1', via: 'a' } as const;
     for (const at of [now - 1000, now]) memory.trying(key, { ...observed(), now: at }, [step]);
-    memory.looked(key, { observed: { ...observed(), now: now + later }, half, asked: [] });
+    memory.noteObservation(key, { observed: { ...observed(), now: now + later }, reads, asked: [] });
     expect(memory.recall(key, now + later).earlier?.moved?.times).toBe(times);
   });
 
@@ -132,7 +132,7 @@ describe('the operator remembers', () => {
     const memory = new Memory(() => true);
     const refusal = { plan: 'PullingImages', reason: 'Forbidden', message: 'exceeded quota', degrades: true };
     memory.failed(key, now, 0, { ...refusal, isRefused: true });
-    memory.looked(key, { observed: { ...observed(), now: now + later }, half, asked: [] });
+    memory.noteObservation(key, { observed: { ...observed(), now: now + later }, reads, asked: [] });
     expect(memory.recall(key, now + later).earlier?.imagePodsRefused?.message).toBe(message);
   });
 
@@ -151,10 +151,10 @@ test('growth is timed also while looks fail, and without quorum', () => {
   const look = (at: number, ...more: readonly Modifier[]) => {
     const { earlier } = memory.recall(key, at);
     const o = { ...observed(wants('16Gi'), slow, ...more), now: at, ...(earlier === undefined ? {} : { earlier }) };
-    memory.looked(key, { observed: o, half, asked: [] });
+    memory.noteObservation(key, { observed: o, reads, asked: [] });
   };
   look(now);
-  memory.lookFailed(key);
+  memory.observationFailed(key);
   look(now + 1000, withoutQuorum);
   look(now + 2000);
   expect(memory.recall(key, now + 3000).earlier?.since).toEqual({ [`growing ${nameOf('a')}`]: now });
@@ -166,5 +166,5 @@ test('the operator measures how long growth takes', () => {
     members(onVolume('a', asked('16Gi')), onVolume('b', asked('16Gi', { fileSystemSince: 5_000 })), onVolume('c')),
   );
   const [a, b] = [nameOf('a'), nameOf('b')];
-  expect(runningStreaks(o)).toEqual([`growing ${a}`, `growing ${b}`, `file system ${b}`]);
+  expect(runningTimers(o)).toEqual([`growing ${a}`, `growing ${b}`, `file system ${b}`]);
 });

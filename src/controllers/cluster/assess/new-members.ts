@@ -1,11 +1,11 @@
-// Newcomers: members that the operator created and that etcd does not know yet. And whether one can join or vote now.
+// New members: members that the operator created and that etcd does not know yet. And whether one can join or vote now.
 // Pure.
 import { mayAddLearner, mayPromote } from '../../../etcd/quorum.ts';
 import { connectionRule } from '../../../etcd/versions.ts';
 import { storageHash } from '../desired/pod.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isNewcomer } from './identity.ts';
+import { isNewMember } from './identity.ts';
 import { mediumOf, mediumOfNew } from './medium.ts';
 import {
   answerOf,
@@ -18,21 +18,21 @@ import {
   neverJoined,
   voterCount,
 } from './members.ts';
-import { seenFor, strandedStreak } from './streaks.ts';
+import { seenFor, strandedTimer } from './timers.ts';
 import { specProblems } from './wanted.ts';
 
 const counts = (o: Observed) => ({ voters: voterCount(o), healthy: healthyVoters(o).length });
 
 /**
- * A node that is back within this time starts its newcomers. The delay also limits how often newcomers are created and
+ * A node that is back within this time starts its new members. The delay also limits how often new members are created and
  * deleted.
  */
 const strandedMs = 30_000;
 
 /** Without those that can never start, or whose storage is not what the spec asks for: the operator deletes them. */
-export const newcomers = (o: Observed): readonly Member[] =>
+export const newMembers = (o: Observed): readonly Member[] =>
   o.members.filter(
-    (m) => isNewcomer(o, m) && !losesVolume(m) && !hasOtherStorage(o, m) && !seenFor(o, strandedStreak(m), strandedMs),
+    (m) => isNewMember(o, m) && !losesVolume(m) && !hasOtherStorage(o, m) && !seenFor(o, strandedTimer(m), strandedMs),
   );
 
 /** The member has no data yet, so another one with the right storage costs nothing. */
@@ -62,14 +62,14 @@ const losesVolume = ({ claim }: Member): boolean =>
   claim?.deleting === true || claim?.phase === 'Lost' || claim?.volumeGone === true;
 
 /** They wait only for their tickets. */
-export const heldNewcomers = (o: Observed): readonly Member[] =>
-  newcomers(o).filter((m) => isReadyToStart(m) && !isOnDeadNode(o, m));
+export const heldNewMembers = (o: Observed): readonly Member[] =>
+  newMembers(o).filter((m) => isReadyToStart(m) && !isOnDeadNode(o, m));
 
 export const learnerOf = (o: Observed): Member | undefined => o.members.find(isLearner);
 
 /** Members that can replace a voter now. A learner that knows no leader is cut off from the others. */
 export const replacements = (o: Observed): readonly Member[] => [
-  ...heldNewcomers(o),
+  ...heldNewMembers(o),
   ...o.members.filter((m) => isLearner(m) && !neverJoined(m) && isHealthy(m)),
 ];
 
