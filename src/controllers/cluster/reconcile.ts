@@ -118,7 +118,7 @@ async function observeToDecide(ports: Ports, key: string): Promise<Seen> {
 }
 
 /**
- * The remembered reads of Kubernetes is good enough for doing nothing. Before an act the operator reads everything again. Before a step that cannot be
+ * The remembered objects are good enough for doing nothing. Before an act the operator reads everything again. Before a step that cannot be
  * undone, its lists are consistent.
  */
 async function observeAgainToAct(ports: Ports, key: string): Promise<Seen> {

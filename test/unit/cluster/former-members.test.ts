@@ -4,7 +4,7 @@ import { presumedVoters } from '../../../src/controllers/cluster/assess/members.
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
 import { hibernate } from '../../../src/controllers/cluster/rules/birth/hibernate.ts';
-import { reads } from '../../support/kube-half.ts';
+import { kubeReads } from '../../support/kube-reads.ts';
 import {
   latched,
   member,
@@ -36,7 +36,7 @@ test('a voter with the label of a learner counts as a voter until it is removed,
 
 test('a clock that was set back delays nothing: the operator forgets what it saw before', () => {
   const memory = new Memory(() => true);
-  memory.noteObservation('prod/shop', { observed: observed(), reads: reads(), asked: [] });
+  memory.noteObservation('prod/shop', { observed: observed(), reads: kubeReads(), asked: [] });
   expect(memory.recall('prod/shop', now - 900).earlier?.now).toBe(now);
   expect(memory.recall('prod/shop', now - 3_600_000).earlier).toBeUndefined();
 });

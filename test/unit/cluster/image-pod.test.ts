@@ -9,7 +9,7 @@ import {
 } from '../../../src/controllers/cluster/observed/image-pod.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
 import { containersOf } from '../../../src/controllers/cluster/desired/container.ts';
-import { pod } from '../../support/kube-half.ts';
+import { pod } from '../../support/kube-reads.ts';
 import { cluster, exampleSpec, settings } from '../desired/example.ts';
 
 const spec = exampleSpec({ version: '3.7.3', image: { pullPolicy: 'IfNotPresent', pullSecrets: [{ name: 'key' }] } });

@@ -13,11 +13,21 @@ import { nodeFacts } from '../../../src/controllers/cluster/observed/node.ts';
 import type { Membership } from '../../../src/controllers/cluster/observed/answer.ts';
 import type { ObjectMeta } from '../../../src/kube/objects.ts';
 import { membersToAsk } from '../../../src/controllers/cluster/observe/what-to-read.ts';
-import { claim, half, membership, nameOf, namesakes, orphaned, pod, ticket, unknown } from '../../support/kube-half.ts';
+import {
+  claim,
+  kubeReads,
+  membership,
+  nameOf,
+  namesakes,
+  orphaned,
+  pod,
+  ticket,
+  unknown,
+} from '../../support/kube-reads.ts';
 import { cluster } from '../desired/example.ts';
 
 const joined = (parts: Partial<KubeReads>, list: Membership = unknown) =>
-  joinMembers(cluster, half(parts), { answers: {}, membership: list });
+  joinMembers(cluster, kubeReads(parts), { answers: {}, membership: list });
 
 describe('a member whose container is about to be created', () => {
   const image = 'etcd:v3.6.16';
@@ -120,7 +130,7 @@ describe('a member', () => {
     const [a, ...others] = joined(parts);
     expect(others).toEqual([]);
     expect(a).toMatchObject({ name: nameOf('a'), pod: { uid: 'pod-a' }, ticket: { uid: 'ticket-a' } });
-    const asked = membersToAsk(cluster, half({ pods: [{ ...real, ...copy(real.metadata) }, real] }), 0);
+    const asked = membersToAsk(cluster, kubeReads({ pods: [{ ...real, ...copy(real.metadata) }, real] }), 0);
     expect(asked.map(({ name }) => name)).toEqual([nameOf('a')]);
   });
 
@@ -134,7 +144,7 @@ describe('a member', () => {
 
 describe('an earlier cluster with the same name', () => {
   test('has objects that are no members of this cluster', () => {
-    const earlier = half({
+    const earlier = kubeReads({
       pods: [pod('a', undefined, { ...namesakes('a'), ...orphaned }), pod('b', undefined, namesakes('b'))],
       claims: [claim('a', { memberID: 'a1' }, { ...namesakes('a'), deletionTimestamp: '2026-01-01T00:00:00Z' })],
       tickets: [ticket('a', namesakes('a'))],
@@ -192,7 +202,7 @@ describe('an object with a name that the cluster needs', () => {
     const service = { kind: 'Service', metadata: { name: 'shop-client', ...metadata } };
     const budget = { kind: 'PodDisruptionBudget', metadata: { name: 'shop', ...metadata } };
     const objects = ['Service/shop-client', 'PodDisruptionBudget/shop'];
-    expect(takenNames(cluster, half({ services: [service], budget }), [])).toEqual(
+    expect(takenNames(cluster, kubeReads({ services: [service], budget }), [])).toEqual(
       owner === undefined ? [] : objects.map((object) => ({ object, owner: expect.stringContaining(owner) })),
     );
   });

@@ -89,7 +89,7 @@ const reads: KubeReads = {
 };
 
 describe('the operator remembers', () => {
-  /** The timers after looks at b, one each second. Undefined: the observation failed. */
+  /** The timers after observations of b, one each second. Undefined: the observation failed. */
   function since(looks: readonly ('down' | 'up' | undefined)[]): Readonly<Record<string, number>> | undefined {
     const memory = new Memory(() => true);
     looks.forEach((b, second) => {

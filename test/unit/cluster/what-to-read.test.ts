@@ -12,7 +12,7 @@ import type { Observed } from '../../../src/controllers/cluster/observed/observe
 import {
   claim as claimOf,
   crashes,
-  half,
+  kubeReads,
   membership,
   nameOf,
   namesakes,
@@ -20,7 +20,7 @@ import {
   runs,
   ticket,
   unknown,
-} from '../../support/kube-half.ts';
+} from '../../support/kube-reads.ts';
 import {
   claim,
   learner,
@@ -46,7 +46,7 @@ const voterPod = (short: string): Pod =>
 
 test('the operator knows by the labels which members are learners', () => {
   const pods = [podOf('a'), voterPod('b')];
-  expect(membersToAsk(cluster, half({ pods }), 0).map(({ isLearner }) => isLearner)).toEqual([true, undefined]);
+  expect(membersToAsk(cluster, kubeReads({ pods }), 0).map(({ isLearner }) => isLearner)).toEqual([true, undefined]);
 });
 
 test('the operator asks only running members, and expects their identity', () => {
@@ -54,7 +54,7 @@ test('the operator asks only running members, and expects their identity', () =>
     pods: [voterPod('a'), podOf('b', crashes), podOf('c', undefined, namesakes('c'))],
     claims: [claimOf('a', { memberID: 'a1' })],
   };
-  expect(membersToAsk(cluster, half(parts), 0)).toEqual([
+  expect(membersToAsk(cluster, kubeReads(parts), 0)).toEqual([
     {
       name: nameOf('a'),
       host: '10.0.0.1',
@@ -66,7 +66,7 @@ test('the operator asks only running members, and expects their identity', () =>
 });
 
 test('the operator knows when too few members run for a quorum', () => {
-  const { cluster: seen, ...others } = half();
+  const { cluster: seen, ...others } = kubeReads();
   const names = ['a', 'b', 'c'].map((short) => ({ name: nameOf(short), healthy: true, role: 'voter' as const }));
   const status = { ...seen.status, observedGeneration: 1, members: names };
   const lacks = (...pods: readonly Pod[]) =>
@@ -79,7 +79,7 @@ test('the operator knows when too few members run for a quorum', () => {
 test('the operator asks a deleted member only some seconds after its grace period', () => {
   const deletionTimestamp = '2026-01-01T00:00:30Z';
   const pods = [podOf('b'), podOf('a', runs, { deletionTimestamp })];
-  const askedAt = (now: number) => membersToAsk(cluster, half({ pods }), now).map(({ name }) => name);
+  const askedAt = (now: number) => membersToAsk(cluster, kubeReads({ pods }), now).map(({ name }) => name);
   expect(askedAt(Date.parse(deletionTimestamp) + 2_999)).toEqual([nameOf('b')]);
   expect(askedAt(Date.parse(deletionTimestamp) + 3_000)).toEqual([nameOf('b'), nameOf('a')]);
 });
@@ -102,7 +102,7 @@ describe('the operator reads a volume by its name', () => {
     ['not before the PVC has a volume', { claims: [{ ...claimOf('a'), spec: {} }] }, []],
     ['not for a PVC of an earlier cluster', { claims: [claimOf('a', {}, namesakes('a'))] }, []],
   ])('%s', (_, parts, volumes) => {
-    expect(aroundToRead(cluster, half(parts)).volumes).toEqual(volumes);
+    expect(aroundToRead(cluster, kubeReads(parts)).volumes).toEqual(volumes);
   });
 });
 
@@ -114,15 +114,15 @@ test('the operator reads each node of a member once, and the policy if the spec 
     podOf('d', undefined, namesakes('d')),
     { ...podOf('e'), spec: { containers: [] } },
   ];
-  expect(aroundToRead(cluster, half({ pods }))).toMatchObject({ nodes: ['node-a', 'node-b'], protection: false });
-  expect(aroundToRead(cluster, half({ restorePods: pods.slice(0, 1) })).nodes).toEqual(['node-b']);
-  expect(aroundToRead(cluster, half({}, { deletionProtection: true })).protection).toBe(true);
+  expect(aroundToRead(cluster, kubeReads({ pods }))).toMatchObject({ nodes: ['node-a', 'node-b'], protection: false });
+  expect(aroundToRead(cluster, kubeReads({ restorePods: pods.slice(0, 1) })).nodes).toEqual(['node-b']);
+  expect(aroundToRead(cluster, kubeReads({}, { deletionProtection: true })).protection).toBe(true);
   const spec = { pod: { nodeSelector: { zone: 'z1' } } };
-  expect(aroundToRead(cluster, half({ pods }, spec)).ofNodes.labels).toEqual(['zone']);
+  expect(aroundToRead(cluster, kubeReads({ pods }, spec)).ofNodes.labels).toEqual(['zone']);
   const nodeSelectorTerms = ['zone', 'disk'].map((key) => ({ matchExpressions: [{ key, operator: 'Exists' }] }));
   const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
   const both = { pod: { ...spec.pod, affinity } };
-  expect(aroundToRead(cluster, half({ pods }, both)).ofNodes.labels).toEqual(['disk', 'zone']);
+  expect(aroundToRead(cluster, kubeReads({ pods }, both)).ofNodes.labels).toEqual(['disk', 'zone']);
 });
 
 test('the operator reads each class of volumes that are too small once', () => {
@@ -132,8 +132,8 @@ test('the operator reads each class of volumes that are too small once', () => {
     status: { phase: 'Bound', capacity: { storage: size } },
   });
   const claims = [on('a', 'slow', '8Gi'), on('b', 'slow', '8Gi'), on('c', 'fast', '16Gi'), on('d', '', '8Gi')];
-  expect(aroundToRead(cluster, half({ claims })).classes).toEqual([]);
-  expect(aroundToRead(cluster, half({ claims }, { storage: { size: '16Gi' } })).classes).toEqual(['slow']);
+  expect(aroundToRead(cluster, kubeReads({ claims })).classes).toEqual([]);
+  expect(aroundToRead(cluster, kubeReads({ claims }, { storage: { size: '16Gi' } })).classes).toEqual(['slow']);
 });
 
 describe('the operator reads a PVC by its name', () => {
@@ -142,11 +142,11 @@ describe('the operator reads a PVC by its name', () => {
     spec: { containers: [], volumes: [{ name: 'data', emptyDir: { medium: 'Memory' } }] },
   });
   const told = (...shorts: readonly string[]) => {
-    const { cluster: object } = half();
+    const { cluster: object } = kubeReads();
     const all = shorts.map((short) => ({ name: nameOf(short), role: 'voter' as const, healthy: true }));
     return { cluster: { ...object, status: { observedGeneration: 1, members: all } } };
   };
-  test.each<[string, Parameters<typeof half>, ReturnType<typeof membership>, readonly string[]]>([
+  test.each<[string, Parameters<typeof kubeReads>, ReturnType<typeof membership>, readonly string[]]>([
     ['not if the list has the PVC', [{ claims: [claimOf('a')] }], membership('a'), []],
     [
       'not if the list has the PVC for an earlier cluster',
@@ -172,12 +172,12 @@ describe('the operator reads a PVC by its name', () => {
       [nameOf('a')],
     ],
   ])('%s', (_, parts, list, names) => {
-    expect(claimsToFind(cluster, half(...parts), { answers: {}, membership: list })).toEqual(names);
+    expect(claimsToFind(cluster, kubeReads(...parts), { answers: {}, membership: list })).toEqual(names);
   });
 });
 
 describe('the operator reads a Pod by its name', () => {
-  test.each<[string, Parameters<typeof half>[0], readonly string[]]>([
+  test.each<[string, Parameters<typeof kubeReads>[0], readonly string[]]>([
     ['for a member that has no Pod in the list', { claims: [claimOf('b')] }, [nameOf('a'), nameOf('b')]],
     ['for a member that has only a ticket', { tickets: [ticket('b')] }, [nameOf('a'), nameOf('b')]],
     [
@@ -188,7 +188,7 @@ describe('the operator reads a Pod by its name', () => {
     ['not again if there was no Pod', { foundPods: { [nameOf('a')]: 'gone' } }, []],
     ['not for a member with a Pod', { pods: [podOf('a')] }, []],
   ])('%s', (_, parts, names) => {
-    expect(podsToFind(cluster, half(parts), { answers: {}, membership: membership('a') })).toEqual(names);
+    expect(podsToFind(cluster, kubeReads(parts), { answers: {}, membership: membership('a') })).toEqual(names);
   });
 });
 

@@ -1,4 +1,4 @@
-// Joins the reads of Kubernetes and the reads of etcd into members: Pod, PVC and ticket by label, the membership list by peer URL. Pure.
+// Joins the reads of Kubernetes and of etcd into members: Pod, PVC and ticket by label, the membership list by peer URL. Pure.
 import { labels } from '../../../crd/labels.ts';
 import { peerScheme } from '../../../etcd/tls-arguments.ts';
 import type { Claim, ConfigMap, KubeObject, Pod, Service } from '../../../kube/objects.ts';

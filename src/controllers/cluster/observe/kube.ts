@@ -1,4 +1,4 @@
-// The reads of Kubernetes of an observation: all objects of one cluster, read in parallel.
+// What an observation reads from Kubernetes: all objects of one cluster, read in parallel.
 import { withDefaults } from '../../../crd/defaults.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { EtcdOperation } from '../../../crd/etcdoperation.ts';

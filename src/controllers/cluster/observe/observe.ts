@@ -231,7 +231,7 @@ function withDetails(m: Member, last: Observed | undefined): Member {
 
 const mostMembers = 9;
 
-/** As in names that Kubernetes generates: no vowels, and no letters that observation alike. */
+/** As in names that Kubernetes generates: no vowels, and no letters that look alike. */
 const letters = 'bcdfghjklmnpqrstvwxz2456789';
 
 function fresh(cluster: ClusterName, { random = randomBytes }: Sources): Pick<Observed, 'freshNames' | 'freshToken'> {

@@ -73,7 +73,7 @@ export function ticket(short: string, metadata: MetaChanges = {}): ConfigMap {
   return { metadata: { ...meta, ownerReferences: [owner], ...metadata } };
 }
 
-export const half = (changes: Partial<KubeReads> = {}, spec: SpecChanges = {}): KubeReads => ({
+export const kubeReads = (changes: Partial<KubeReads> = {}, spec: SpecChanges = {}): KubeReads => ({
   cluster: { metadata: { ...cluster }, spec: exampleSpec(spec), status: { observedGeneration: 1, clusterID: 'c1' } },
   pods: [],
   imagePods: [],
