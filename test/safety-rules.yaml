@@ -1,0 +1,519 @@
+# Safety rules, below the file of tests that fails without them. Those that simulated clusters prove are in test/worlds/saboteurs.
+# To add one: remove its condition from the code, see the file fail, and write a line. See docs/proofs.md.
+test/unit/agent/compare-restored.test.ts:
+  - the restored data is compared by its hash
+  - nothing chooses a snapshot with other data by itself
+test/unit/agent/copy-member.test.ts:
+  - all entries of the old log count as committed
+test/unit/agent/find-snapshot.test.ts:
+  - the newest snapshot to restore is not one of a corrupt cluster
+  - a lost cluster is not restored from an empty one with its name
+test/unit/agent/raft-log.test.ts:
+  - a learner votes before it starts alone
+test/unit/agent/restore.test.ts:
+  - a restore never replaces other data
+  - a restore that is done is not done again
+  - the tool of etcd gets only a database with the right digest
+  - what a killed Pod has left is not used
+  - no alarm of the old cluster comes back with the data
+  - restored data without its log never becomes the data of a member
+  - etcd never gets data of a newer minor
+  - a snapshot that nobody could log in to is refused
+test/unit/agent/take-snapshot.test.ts:
+  - a snapshot that begins again has all writes from before
+test/unit/certificates/given.test.ts:
+  - members never show a certificate that clients refuse
+  - clients know the CA of a certificate before members show it
+  - clients know the root CA of a certificate that its issuer has lost
+  - members never show a certificate that is only for clients
+  - a damaged CA never reaches clients
+  - a damaged certificate never reaches members
+  - a certificate that is about to end never replaces one that ends later
+  - members do not restart for certificates that do not exist
+  - members never get a revocation list that etcd cannot read
+  - clients know a new CA before members show a certificate of it
+  - a key beside a CA stays in its Secret
+  - a CA whose Secret is missing stays trusted
+test/unit/certificates/identities.test.ts:
+  - the operator keeps its certificate until members trust another CA
+test/unit/certificates/reconcile.test.ts:
+  - members learn of the next CA before it issues certificates
+  - applications know the next CA before members show a certificate of it
+  - applications have time to read their new certificate
+  - certificates of a former CA are replaced before it is forgotten
+  - a person who asks for another CA does not wait until its certificates end
+  - what is left of removed members does not stop the change of a CA
+  - members trust the CA of the current certificates, whatever its Secret says
+  - members show a certificate of a former CA for as long as possible
+  - a certificate that was lost with its CA is issued again
+  - members keep their certificates while no CA can issue others
+  - the next CA issues certificates before the former one ends
+  - keys stay out of the record of a look
+  - Secrets of others are never overwritten
+test/unit/certificates/users.test.ts:
+  - the Secret of a user that belongs to others stays
+test/unit/cluster/auth-steps.test.ts:
+  - a password that changed since the look is read again
+test/unit/cluster/auth.test.ts:
+  - clients of a new cluster wait for authentication
+  - all users have their passwords before authentication is on
+  - members keep https while authentication is on
+  - members keep client certificates while authentication is on
+  - open watches end after authentication is on
+  - no password changes between etcd 3.4 and 3.5
+  - what others made stays
+  - a user is noted before it exists
+  - passwords stay out of the record of a look
+  - a user that the spec no longer lists loses its access also after the cluster was created again
+test/unit/cluster/backed-up.test.ts:
+  - a cluster without any snapshot is not BackedUp
+  - a cluster whose newest snapshot has other data is not BackedUp
+test/unit/cluster/check-at-boot.test.ts:
+  - all members start with the check at boot after one of them has failed it
+  - a failed check counts before it is noted
+  - a missing check at boot stays as the note that the member was not compared
+  - members that start together do not defragment first
+test/unit/cluster/compare-compactions.test.ts:
+  - 'the last compaction is not asked for: a member that has just started would read all its data'
+  - hashes of different compactions are not compared
+test/unit/cluster/compare-data.test.ts:
+  - hashes are compared only for the same revisions
+  - members that were compared are not asked again
+  - each new reason needs a new comparison
+test/unit/cluster/cut-off-learner.test.ts:
+  - a learner that is cut off is no successor
+test/unit/cluster/emptied-disks.test.ts:
+  - starts on an empty disk do not begin the time of the spec again
+  - an early failure to start does not make a member lost
+  - a member that is ready has its data
+test/unit/cluster/evictions.test.ts:
+  - the other members serve when a counted Pod is deleted
+  - the operator soon repeats an eviction that the PodDisruptionBudget refused
+test/unit/cluster/fence-on-retry.test.ts:
+  - what is about to be done is written under the resourceVersion that was read
+test/unit/cluster/image-pod.test.ts:
+  - a check that still runs has no result yet
+test/unit/cluster/inherited-looks.test.ts:
+  - what the last operator has not seen for long does not count
+test/unit/cluster/join.test.ts:
+  - a member whose image is possibly missing is not ready to start
+  - a foreign Pod with the name of a member is not the member
+test/unit/cluster/loop-images.test.ts:
+  - the only voter is replaced only after its image is checked
+test/unit/cluster/loop-large-database.test.ts:
+  - a learner that copies a large database is not replaced
+test/unit/cluster/loop-policies.test.ts:
+  - the only voter is never the trial of an image
+  - no member is the trial of a downgrade
+  - a full node has 30 s to make room for the check of an image
+  - behind a webhook that replaces images, a new image needs a new Pod
+test/unit/cluster/loop-quorum-lost-users.test.ts:
+  - after a loss of quorum, users that the spec no longer lists are still removed
+test/unit/cluster/loop-quorum-lost.test.ts:
+  - a volume that exists without its PVC is not lost
+  - a new member that lost its volume before its start gets another one
+  - the log of a member is read again after the next loss of quorum
+test/unit/cluster/loop-restore-in-place.test.ts:
+  - an operation replaces only the etcd cluster that it names
+  - an etcd cluster whose data was replaced never comes back
+  - the restored PVC belongs to no member while old members serve
+  - a restore in place waits for a valid spec
+test/unit/cluster/loop-restore.test.ts:
+  - a cluster that waits for its snapshot does not start empty
+test/unit/cluster/loop-set-back.test.ts:
+  - a member that fails with another version gets the earlier one back
+  - a spec that nobody ran reaches only one member
+  - a learner that cannot start blocks no change
+test/unit/cluster/loop-versions.test.ts:
+  - 3.7 starts only after a raft snapshot, which replaces the log of 3.5
+  - a downgrade is enabled in etcd before the first member changes
+  - no member is replaced during a downgrade
+test/unit/cluster/medium-rules.test.ts:
+  - a new member on an old medium never joins
+  - a Pod in memory without a PVC is not a leftover
+  - a learner in memory needs its Pod, and a learner on a volume its PVC
+  - the medium is noted before a member starts
+  - first members count on the medium that they have
+  - a cluster with old PVCs is deleted together with them
+test/unit/cluster/medium.test.ts:
+  - the medium is known for each member
+  - a ticket is enough to know the medium
+  - with an old ticket, members are on volumes if the cluster has PVCs
+  - no member that is perhaps on a volume counts as lost because of a list
+  - a Pod in memory that lost its labels is not lost
+  - a member on a volume is not lost with its Pod
+  - a member in memory needs no PVC
+  - a Pod is created for the medium that its member has
+  - new members are in memory only with updatePolicy Replace
+  - a member that is about to leave memory does not restart
+  - members on another medium are replaced
+  - the plan says why a replacement waits
+  - no cluster with data in memory is hibernated
+test/unit/cluster/memory-down.test.ts:
+  - during a downgrade, no Pod in memory is replaced
+  - the same for a restart that an EtcdOperation asks for
+  - a change never ends a Pod with data in memory
+test/unit/cluster/observe-connections.test.ts:
+  - a learner has the time to hear its announcement
+test/unit/cluster/observe.test.ts:
+  - a Pod on a volume that lost its labels is found by its name
+  - a PVC gets its labels back, so that a later cluster with the same name finds the data
+test/unit/cluster/observed-facts.test.ts:
+  - an old result of the probes is recognized
+test/unit/cluster/only-volume.test.ts:
+  - no member is replaced for a volume that can grow
+  - no member is replaced for a volume that cannot grow, with updatePolicy InPlace
+test/unit/cluster/placement.test.ts:
+  - an affinity that is met replaces no member
+  - an unknown operator in an affinity replaces no member
+test/unit/cluster/plan.test.ts:
+  - what is refused does not hold up those who mend
+test/unit/cluster/reconcile.test.ts:
+  - 'an act needs live reads: a remembered view is good enough to stay settled only'
+  - a step that cannot be undone needs consistent lists
+  - a look longer ago than a minute says nothing of now
+test/unit/cluster/report.test.ts:
+  - the size in the spec is never lower than the volumes of the voters
+test/unit/cluster/restart.test.ts:
+  - an operation that is complete or deleted restarts nothing
+test/unit/cluster/restore-source.test.ts:
+  - without a choice of a person, verified snapshots go first
+  - the snapshot of another etcd cluster never comes back by itself
+  - a cluster that began with a snapshot goes back only to that one
+  - the operator also looks for snapshots if the data was in memory
+test/unit/cluster/rules/addresses.test.ts:
+  - the Service of a member that the operator deletes is not created again
+test/unit/cluster/rules/alarms.test.ts:
+  - the alarm ends only when all members that serve have the same data
+  - the alarm stays while clients possibly use a member that was not compared
+test/unit/cluster/rules/authentication.test.ts:
+  - authentication waits until every member knows the operator
+  - passwords never cross the network in plain text
+test/unit/cluster/rules/bootstrap.test.ts:
+  - the status says that the first members are final, before the first of them can start
+test/unit/cluster/rules/corrupt-members.test.ts:
+  - 'a voter whose data differs is not dead: who is right is not known'
+  - a corrupt member stays while another voter is not healthy
+  - one look passes between the new leader and the removal
+  - a learner that has possibly copied wrong data leaves first
+  - 'with onCorruption: Report, no member is replaced'
+  - without a majority, only a person says whose data is wrong
+test/unit/cluster/rules/defragmentation.test.ts:
+  - a restart that did not help is not repeated at once
+  - unused space is no reason for a restart outside of the windows
+  - data in memory is not lost for unused space
+  - an operation that is possibly refused does not begin
+test/unit/cluster/rules/defragmenting.test.ts:
+  - a member that defragments is not down
+test/unit/cluster/rules/deletion.test.ts:
+  - old PVCs stay when the cluster is deleted with its PVCs
+  - 'whenDeleted: Retain keeps all PVCs, also when it is set while the cluster is being deleted'
+  - cascade=orphan keeps all PVCs
+  - the finalizer is removed when all PVCs are being deleted
+  - a PVC with wrong data is not deleted with the cluster
+test/unit/cluster/rules/departures-serving.test.ts:
+  - those that stay are connected before one goes
+  - of those that are too many the unhealthy go first
+  - of those that are too many the leader goes last
+  - zones stay evenly filled
+  - who was chosen to go is chosen again
+  - no member is replaced for its version while another must leave
+test/unit/cluster/rules/departures.test.ts:
+  - a lost voter that may run is not removed while the others are no quorum without it
+  - a voter that the spec keeps from running is not dead
+  - 'a claim is gone when it was asked for by name: a list proves nothing'
+test/unit/cluster/rules/different-data.test.ts:
+  - a person is asked only after a false alarm would have ended
+test/unit/cluster/rules/downgrade.test.ts:
+  - no member joins during a downgrade
+  - a member that lost its volume is replaced before the downgrade continues
+  - 'the same if all other members have the older version: etcd waits for all members'
+  - other new members join before the downgrade continues too
+  - the operator does not cancel the downgrade of another tool
+  - the same if a member must be replaced
+  - new members get the version of the oldest voter
+  - 'only voters that stay count: the cluster version rises when the others leave'
+  - for a member that is changing its version, the newer version counts
+test/unit/cluster/rules/finalizer.test.ts:
+  - no finalizer is set on a cluster that is being deleted
+test/unit/cluster/rules/first-members.test.ts:
+  - no other first members are chosen after one has possibly started
+  - first members that pull an image or get a volume are waited for
+  - the scheduler has some time to find a node for a first member
+  - a status without the other notes is enough to keep the first members
+test/unit/cluster/rules/health.test.ts:
+  - a connection that has led nowhere for long is none
+  - a member that possibly defragments at its start is not down
+test/unit/cluster/rules/images-uncheckable.test.ts:
+  - no member is the trial of an image while a voter is unwell
+test/unit/cluster/rules/images.test.ts:
+  - an image is checked on the node before the member stops
+  - a downgrade starts only after the images are checked
+  - an image contains the version that its tag names
+  - all images are checked before an upgrade starts
+  - a new spec needs a new check
+test/unit/cluster/rules/integrity.test.ts:
+  - a member that failed the check is compared, also if it passes a later one
+  - more than half of all voters decide which data is right
+  - no member joins before the data was compared
+  - a difference counts only after it has lasted
+test/unit/cluster/rules/invalid-spec.test.ts:
+  - no cluster is created with an invalid spec
+test/unit/cluster/rules/latches.test.ts:
+  - who answers is who the list says
+  - who answers is of this cluster
+test/unit/cluster/rules/leadership.test.ts:
+  - data in memory is no price for a connection
+  - nobody is started anew for a connection while etcd refuses nothing
+  - leadership does not go from one cordoned node to another
+  - leadership stays where one that has just started finds it
+  - a leader is mistaken only after a while
+test/unit/cluster/rules/learners.test.ts:
+  - a learner in an idle cluster gets the log entry that it waits for
+  - the operator writes no entry while clients write
+  - the operator does not write entries for ever
+  - a second voter is connected with the only one
+test/unit/cluster/rules/leftovers.test.ts:
+  - a claim goes after its Pod
+  - that a member was removed by hand is noted before its Pod goes
+  - a claim or volume that is not the one that the member ran on is kept
+test/unit/cluster/rules/membership.test.ts:
+  - somebody's learner has half a minute to start
+test/unit/cluster/rules/name-conflict.test.ts:
+  - the operator creates nothing while another object has a name that the cluster needs
+test/unit/cluster/rules/new-members.test.ts:
+  - a learner that was removed before it started is no new member
+  - a new member gets another PVC when the storage in the spec changes
+  - a new member that is not ready follows the spec
+  - a new member that is never ready needs a person
+test/unit/cluster/rules/old-members.test.ts:
+  - while the end of old members is refused, no rule creates their Pods again
+  - a Pod on a node that does not answer is awaited, unless a person gave up its member
+  - the log of an old member is read only after its end
+test/unit/cluster/rules/places.test.ts:
+  - a new member gets no Pod before every known member has a node
+  - a member without a node has no connections, whatever old reports say
+  - a member with a ticket is no new member, also without a membership list
+  - a PVC that is noted as used belongs to no new member
+test/unit/cluster/rules/pods.test.ts:
+  - a volume under the same claim that is another one is not its own
+  - a voter whose volume is gone is lost
+  - a Pod that does not run is replaced only if no member runs with the same spec
+  - a new Pod has the noted version
+test/unit/cluster/rules/quorum-lost.test.ts:
+  - the operator asks to delete a cluster only after it has looked for snapshots
+test/unit/cluster/rules/quorum.test.ts:
+  - a person hears about Pods that no node takes
+  - members that ask for a user do not count as lost
+  - the status does not blame the network when TLS fails
+test/unit/cluster/rules/recover-quorum.test.ts:
+  - a member that can come back is given up only by name
+  - members that are a quorum are never given up
+  - only a person continues without members that the operator does not know
+  - a snapshot never replaces newer data of an old PVC by itself
+  - a quorum that runs is never stopped
+  - the status says whose data is left before anything ends
+  - an operation that was refused never recovers a cluster
+  - an operation recovers only the etcd cluster that it names
+  - a member on a node that does not answer possibly serves, also without its volume
+  - the Pod of a member is not stopped while its PVC is being deleted
+  - a member that was promoted a moment ago counts as a voter
+  - the last copy of the data counts, also if its member was promoted a moment ago
+  - a person decides if only a learner has data
+  - a quorum that answers is never stopped
+  - a restore that has begun goes on
+  - old members end only if the operator can copy their data
+  - after a loss of quorum, old members end only when the new one has certificates
+  - for the data of a snapshot, old members end only when the new one has certificates
+  - the new volume is never smaller than an old one
+  - data that is possibly wrong is the last choice
+  - the spec never chooses data that is possibly wrong
+  - the newest etcd reads the data that is left
+  - the spec decides only after its time
+  - a snapshot comes back by itself only if no member has data
+test/unit/cluster/rules/restore.test.ts:
+  - a restored member uses TLS from its first start
+  - a PVC with the data of a snapshot does not count as unused
+  - a PVC that has a volume stays after an edit of the storage
+  - the old volume is only read
+  - etcd starts alone only on a copy
+test/unit/cluster/rules/retained.test.ts:
+  - members of several old clusters are not mixed
+  - the PVC of a removed member is not taken over
+  - a copy of a PVC is not taken over
+  - no cluster is created beside the data of an old cluster
+  - no cluster is created over its own data when its status is lost
+test/unit/cluster/rules/roles.test.ts:
+  - clients are let in once the voters are connected with each other
+  - clients are let in once the ticket is voided
+  - a voter that is cut off lets no client in
+  - no election flips the gate
+  - probes prove a connection only once their number has stood
+test/unit/cluster/rules/rollout-asked.test.ts:
+  - a member that restarted after the request does not restart again
+  - a Pod from the same second as the request counts as older
+  - a restart needs a new Pod, not a new image
+test/unit/cluster/rules/rollout-down.test.ts:
+  - a member that was down before the change is replaced as usual
+  - a member that is down because of the change is not replaced
+  - a member gets a change early only if it has been down for long
+  - a Pod on a dead node is not deleted
+test/unit/cluster/rules/rollout-in-place.test.ts:
+  - the first member with a new image must be Ready
+  - the probes count only since the last start of the process
+  - the next restart does not wait for Ready only if all other members are Ready
+  - a member with the old spec must be Ready
+  - no image changes while another Pod is being evicted
+  - no image changes after an eviction that the operator has not seen
+test/unit/cluster/rules/rollout-new-pods.test.ts:
+  - no member restarts on a node that accepts no new Pod
+  - members on other nodes restart first
+  - where an answer of etcd proves nothing about the probes, the kubelet must report Ready
+  - the first member with the new spec must answer at the port of the probes
+  - one of two members restarts only while the other one is Ready
+  - clients reach another member when a Pod ends
+  - a Pod that works is deleted only after the disruption is counted
+  - a counted Pod is deleted only if no other Pod is counted
+test/unit/cluster/rules/rollout-windows.test.ts:
+  - a rollout waits for a maintenance window
+  - the replacement of the only voter waits for a maintenance window
+  - a replacement that has started does not wait for a window
+test/unit/cluster/rules/rollout.test.ts:
+  - the other members are connected before a restart
+  - a pause stops the rollout
+  - the PodDisruptionBudget must allow a restart
+  - Kubernetes has applied the current PodDisruptionBudget
+  - an eviction needs a PodDisruptionBudget that allows it
+  - no change of the version while the database is full
+test/unit/cluster/rules/scale.test.ts:
+  - a newcomer whose volume is gone is none
+test/unit/cluster/rules/snapshot-before.test.ts:
+  - members with different versions do not wait for a store
+  - a member that does not work gets another version only after a snapshot of the others
+  - a snapshot from last week does not count
+  - an operator that stopped and the next one take one snapshot
+test/unit/cluster/rules/space.test.ts:
+  - the alarm stays while the database of a member is unknown
+  - a history that is kept on purpose is not deleted
+  - a number of revisions that is kept on purpose is not deleted
+  - a database full of live keys is not defragmented in vain
+  - clients that delete keys do not keep the operator busy
+test/unit/cluster/rules/storage-file-systems.test.ts:
+  - the kubelet has time to grow a file system
+  - the next volume waits until the last file system has grown
+  - a Pod whose file system needs a new Pod is replaced first
+  - each StorageClass is judged by itself
+test/unit/cluster/rules/storage.test.ts:
+  - the next volume waits until the last one has grown
+  - while a member is down, no other volume grows
+  - if one volume cannot grow, no other volume grows
+  - the volume of a member that leaves does not grow
+  - a volume on which the member never ran does not grow
+test/unit/cluster/rules/stuck-first-members.test.ts:
+  - a new cluster that waits for too long needs a person
+  - a new cluster whose members end again and again needs a person
+  - a cluster whose first members are silent is given up only if none of them has any data
+  - first members have some time to find each other
+test/unit/cluster/rules/unstarted-learner.test.ts:
+  - the data of an earlier member is kept when the learner on its PVC is removed
+test/unit/cluster/rules/versions-of-images.test.ts:
+  - a new image that a person gave one Pod is not the version of the cluster
+test/unit/cluster/rules/versions.test.ts:
+  - a raft snapshot counts only if it is newer than the cluster version
+  - the next minor waits until the cluster version has risen
+  - every voter reports the cluster version
+  - no downgrade of a member whose data has the newer format
+  - no downgrade of a member that does not answer
+  - no member goes back while the cluster version is about to rise
+  - notes about raft snapshots are reset before 3.5 writes again
+  - a downgrade to another version is cancelled first
+  - the operator does not wait for a process that no kubelet ends
+  - the next restart waits until the kubelet has ended the old process
+  - the version is noted before the image changes
+test/unit/cluster/steps.test.ts:
+  - whether it may still write is asked before each step
+test/unit/cluster/timers.test.ts:
+  - what is seen while paused does not count
+  - what was not seen at one look begins anew
+test/unit/cluster/tls-steps.test.ts:
+  - at most one member listens elsewhere than the list says
+  - at most one member listens elsewhere after all Pods are lost
+  - a Pod with TLS waits for its CAs
+test/unit/cluster/tls.test.ts:
+  - members do not restart when another CA issues certificates
+  - members are seen to show a new certificate before they forget the former CA
+  - a CA that somebody wrote into its Secret issues nothing before every member trusts it
+  - the CA outlives the EtcdCluster together with the PVCs
+test/unit/cluster/trial.test.ts:
+  - a spec that has failed is tried on one member only
+  - Pods that are lost after a failed change follow the last spec that ran
+  - a member that lost its node or its volume does not stop the rollout
+  - Pods of the last spec are not replaced by Pods of a failed spec
+test/unit/cluster/volumes.test.ts:
+  - members get a larger quota while the database is full
+  - a Pod is created for the volume that its member has
+  - no member restarts for a quota that its volume cannot hold
+  - a quota in the spec is never larger than the volume
+  - no member restarts while a volume grows
+  - a file system gets one new Pod
+  - members are replaced only with updatePolicy Replace
+  - a member whose volume is on a wrong node is replaced
+  - a pause of the rollout stops replacements
+test/unit/cluster/what-to-read.test.ts:
+  - the operator looks for the PVC of each member that can have one
+test/unit/desired/objects.test.ts:
+  - no PVC has a label by which Argo CD deletes it
+test/unit/desired/pod.test.ts:
+  - the kubelet lets a member live that defragments
+test/unit/kube/client.test.ts:
+  - a list from a cache has the own deletions
+  - a list from a cache has all own writes
+  - nothing is written shortly before the lease may pass
+  - only the very object that was seen is deleted
+test/unit/kube/lease.test.ts:
+  - what the last operator has seen counts for 15 s
+  - what an earlier operator has seen does not count
+test/unit/kube/namespace-leases.test.ts:
+  - of two operators for all namespaces, one does nothing at all
+  - no write begins where another operator can work
+test/unit/operation/controller.test.ts:
+  - one operator works in a namespace
+test/unit/operation/recover-quorum.test.ts:
+  - the old PVC is used only if no member has data
+test/unit/pki/authority.test.ts:
+  - a CA is used only when every member trusts it
+  - a CA is trusted while a member shows a certificate of it
+test/unit/pki/renewal.test.ts:
+  - a certificate is renewed before its end
+test/unit/schedule/loop.test.ts:
+  - a run has one snapshot, also after an operator that stopped
+  - a snapshot of an earlier cluster does not count as a backup of this one
+  - a snapshot keeps what a person has corrected in it
+  - a snapshot stays while its data is being restored
+test/unit/schedule/plan.test.ts:
+  - corrupt snapshots do not replace good ones
+  - the snapshots of a deleted cluster stay
+test/unit/snapshot/deletion.test.ts:
+  - the data of snapshots outlives the namespace
+  - the data of snapshots outlives the CRD
+  - in doubt the data of a snapshot stays
+  - the newest good snapshot of a cluster stays
+  - a new cluster with the same name does not make old snapshots worthless
+  - a corrupt snapshot does not make an older good one worthless
+  - a snapshot has its finalizer before the first byte is stored
+  - a snapshot that is deleted before it is complete leaves nothing in the store
+test/unit/snapshot/members.test.ts:
+  - no snapshot is taken of a member that clients cannot use
+  - no snapshot is taken while nobody knows whose data is right
+test/unit/snapshot/taking.test.ts:
+  - the status says where the agent has put the data, and not where the spec wants it now
+  - data without the encryption that the spec asks for is no complete snapshot
+  - one agent works on a snapshot at a time
+test/unit/snapshot/verifying.test.ts:
+  - a snapshot of one cluster never counts for another one
+  - a snapshot is complete only after its restore had the same data
+  - a snapshot with other data is not tried again until it seems good
+test/unit/values/retention.test.ts:
+  - retention keeps the newest snapshot of each etcd cluster
+  - retention keeps the newest verified snapshot
+  - retention deletes nothing in an unknown time zone
