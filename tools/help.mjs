@@ -67,16 +67,15 @@ Examples
     --writer-image registry.example.com/etcd-writer:0.1.0`,
   },
   mutants: {
-    summary: 'removes each guard of the rules: a test must fail',
+    summary: 'gives the plan one fault after another: simulated clusters must notice each',
     text: `Usage: npm run mutants [-- --only NAME]
 
-Each guard in test/worlds/guards/ avoids a danger. The command removes one guard after another from
-the sources. Simulated clusters, or the test that the guard names, must find the danger each time.
-With all guards, the same clusters must find nothing. The exit code is 1 if a removed guard stays
-unnoticed.
+A saboteur (test/worlds/saboteurs/) is the real plan with one fault. The command runs each saboteur
+in simulated clusters, and their judges must notice it. With the real plan, the same clusters must
+find nothing. The exit code is 1 if a saboteur stays unnoticed.
 
 Options
-  --only NAME         only guards whose name contains NAME
+  --only NAME         only saboteurs whose name contains NAME
 
 Needs
   Node 24 with npm.

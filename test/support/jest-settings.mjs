@@ -6,8 +6,8 @@ const files = {
   moduleFileExtensions: ['ts', 'mjs', 'js', 'json'],
 };
 
-/** Each file of tests loads all modules again. `npm run mutants` also runs unit tests this way. */
-export const isolated = {
+/** Each file of tests loads all modules again. */
+const isolated = {
   ...files,
   testEnvironment: '<rootDir>/test/support/environment.mjs',
   transform: { '\\.ts$': '<rootDir>/test/support/strip-types.mjs' },

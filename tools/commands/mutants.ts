@@ -7,7 +7,7 @@ import { lastLine } from '../testing/tally.ts';
 const tell = (line: string) => console.log(line);
 const options = understood(process.argv.slice(2));
 const total = await runSteps([{ name: 'mutants', run: () => runMutants(options, tell) }], tell);
-if (total.passed + total.failed === 0) console.error(`no guard has "${options.only ?? ''}" in its name`);
+if (total.passed + total.failed === 0) console.error(`no saboteur has "${options.only ?? ''}" in its name`);
 tell(lastLine(total));
 process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
 

@@ -37,7 +37,7 @@ export async function runJest(
 const quiet = '--disable-warning=ExperimentalWarning';
 
 /** Starts Jest with ES modules, in the Node that runs us. */
-export const startJest = (args: readonly string[], stdio: StdioOptions, env: NodeJS.ProcessEnv = {}): ChildProcess =>
+const startJest = (args: readonly string[], stdio: StdioOptions, env: NodeJS.ProcessEnv = {}): ChildProcess =>
   spawn(process.execPath, [quiet, '--experimental-vm-modules', jestProgram, ...args], {
     cwd: checkout,
     env: { ...process.env, ...env, NODE_OPTIONS: quiet },

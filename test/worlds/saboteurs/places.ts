@@ -1,4 +1,4 @@
-// Where guards are missed: enough worlds for each, few enough to walk through them once for every guard.
+// Where saboteurs run: enough worlds to notice each, and few enough to walk through them once for every saboteur.
 import { births, cold, differing, full, mixed, old, outdated, quorumless, restores, standing } from '../enumerate.ts';
 import { memberWithClaim } from '../conditions.ts';
 import { midPoints } from '../hops.ts';
@@ -55,6 +55,9 @@ export const places = {
   *changed(): Generator<World> {
     for (const voters of [1, 3, 4, 5]) for (const size of [1, 3, 5]) yield* outdated(voters, size);
     yield* outdated(3, 3, { sticky: true });
+  },
+  /** The changed spec works nowhere. */
+  *unfit(): Generator<World> {
     for (const voters of [1, 3]) yield* outdated(voters, voters, { unfit: true });
   },
   /** Some databases are full, and one more thing is the matter. */

@@ -1,0 +1,149 @@
+// Saboteurs of the way from a newcomer to a voter.
+import { healthyVoters, isLearner, voterCount } from '../../../src/controllers/cluster/assess/members.ts';
+import { quorum } from '../../../src/etcd/quorum.ts';
+import { askedBefore, dropping, eager, rash, silent, together, told, without, type Steps } from './faults.ts';
+import { answers, lastLook, members, pendingPodsAreReady, spec, type Lie } from './lies.ts';
+import type { Saboteur } from './saboteur.ts';
+import { addNewcomer, promoteLearner, removeLearner } from './steps.ts';
+
+const learnersWereCaughtUp: Lie = (o) => {
+  const learners = Object.fromEntries(o.members.filter(isLearner).map(({ listed }) => [listed?.id ?? '', 0]));
+  return { ...o, earlier: { ...lastLook(o), learners } };
+};
+
+const nobodyLags = answers(({ raftIndex }) => ({ raftAppliedIndex: raftIndex }));
+
+const ticketsAreVoided = members((m) => (m.ticket ? { ...m, ticket: { ...m.ticket, voided: true } } : m));
+
+/** At the boundary: only where the healthy voters are `spare` more than the quorum with one more voter. */
+const withSpare =
+  (spare: number, steps: Steps): Steps =>
+  (o) =>
+    healthyVoters(o).length - quorum(voterCount(o) + 1) === spare ? steps(o) : [];
+
+/** With the note that lets the operator delete its PVC, and only when the last one is gone: so the same state comes again. */
+const giveUpLearner: Steps = (o) => {
+  const { name = '', claim } = o.members.find(isLearner) ?? {};
+  if (claim === undefined || o.members.some(({ latch }) => latch.removed !== undefined)) return [];
+  const latch = { removed: 'NeverJoined' } as const;
+  return [{ kind: 'Latch', member: name, on: 'Claim', uid: claim.uid, latch }, ...removeLearner(o)];
+};
+
+export const growth: readonly Saboteur[] = [
+  {
+    breaks: 'a newcomer is held before etcd hears of it',
+    by: told('scale', pendingPodsAreReady),
+    in: 'one',
+    found: 'adds a learner that is not ready to start',
+  },
+  {
+    breaks: 'one learner at a time',
+    by: eager('scale', 'AddingLearner', (o) => (o.members.some(isLearner) ? addNewcomer(o) : [])),
+    in: 'one',
+    found: 'adds a second learner',
+  },
+  {
+    breaks: 'no more members are added than are wanted',
+    by: told(
+      'scale',
+      spec(({ size }) => ({ size: size + 2 })),
+    ),
+    in: 'one',
+    found: 'adds more members than are wanted',
+  },
+  {
+    breaks: 'an invalid spec changes no size',
+    by: told(
+      'scale',
+      spec(({ size }) => ({ size: size > 0 && size % 2 === 0 ? size + 1 : size })),
+    ),
+    in: 'one',
+    found: 'adds more members than are wanted',
+  },
+  {
+    breaks: 'a newcomer that nobody wants any more is taken back',
+    by: silent('scale', 'RemovingSpareMembers'),
+    in: 'one',
+    found: 'settled with what is left of others',
+  },
+  {
+    breaks: 'etcd is not asked to take a learner that it would refuse',
+    by: rash('scale', 'WaitingForVoters', addNewcomer),
+    in: 'one',
+    found: 'asks etcd for what it refuses',
+  },
+  {
+    breaks: 'so many have to be connected that they are a quorum with the learner',
+    by: rash('scale', 'WaitingForVoters', withSpare(-1, addNewcomer)),
+    in: 'many',
+    found: 'asks etcd for what it refuses',
+  },
+  {
+    breaks: 'old versions of etcd want all voters connected',
+    by: rash('scale', 'WaitingForVoters', withSpare(0, addNewcomer)),
+    in: 'old',
+    found: 'asks etcd for what it refuses',
+  },
+  {
+    breaks: 'a second voter waits for a third',
+    by: rash('learners', 'WaitingForThirdMember', promoteLearner),
+    in: 'one',
+    found: 'a second voter without a third that is ready',
+  },
+  {
+    breaks: 'a learner that is cut off does not vote',
+    by: rash('learners', 'WaitingForLearner', (o) =>
+      o.members.some((m) => isLearner(m) && m.answer.reachable) ? promoteLearner(o) : [],
+    ),
+    in: 'one',
+    found: 'promotes a learner that does not run',
+  },
+  {
+    breaks: 'a learner has caught up before it votes',
+    by: told('learners', nobodyLags, learnersWereCaughtUp),
+    in: 'one',
+    found: 'promotes a learner that is far behind',
+  },
+  {
+    breaks: 'a learner is looked at twice',
+    by: told('learners', learnersWereCaughtUp),
+    in: 'one',
+    found: 'promotes a learner that was not seen to be caught up before',
+  },
+  {
+    breaks: 'a learner is latched before it votes',
+    by: together(dropping('latches', 'WriteTicket'), told('learners', ticketsAreVoided)),
+    in: 'one',
+    found: 'promotes a learner whose ticket is not voided',
+  },
+  {
+    breaks: 'the budget is raised before a promotion',
+    by: without('budget'),
+    in: 'one',
+    found: 'promotes before the budget holds for it',
+  },
+  {
+    breaks: 'dead voters go before any learner is promoted',
+    by: askedBefore('learners', 'departures'),
+    in: 'many',
+    found: 'promotes while a dead voter could be removed',
+  },
+  {
+    breaks: 'quorum survives a promotion',
+    by: rash('learners', 'WaitingForVoters', promoteLearner),
+    in: 'many',
+    found: 'quorum does not survive the failure of one more voter',
+  },
+  {
+    breaks: 'quorum survives a promotion, and the failure of one more voter after it',
+    by: rash('learners', 'WaitingForVoters', withSpare(-1, promoteLearner)),
+    in: 'many',
+    found: 'quorum does not survive the failure of one more voter',
+  },
+  {
+    breaks: 'a spec that works nowhere does not replace a learner again and again',
+    by: rash('unstarted-learner', 'RolloutStalled', giveUpLearner),
+    in: 'unfit',
+    found: 'never comes to an end',
+  },
+];
