@@ -83,6 +83,15 @@ describe('the member leaves', () => {
       says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
       names: ['shop-ccccc', 'shop-eeeee'],
     },
+    'also not if the member itself is down, so that quorum would allow its removal': {
+      given: observed(
+        withSpec({ size: 5 }),
+        members(a, b, member('c', voter(), noted, stopped), well('d'), well('e', { linearizable: false }), ready),
+        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        ledBy('a'),
+      ),
+      says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    },
     'though its successor finds no node as long as it runs': {
       given: observed(members(a, b, c, member('z', pod({ unschedulableSince: 0 }))), differ, ledBy('a')),
       says: removed('c'),
