@@ -1,4 +1,4 @@
-// What the operator remembers between passes: it saves requests and shows changes. Losing all of this costs one more pass, never a decision.
+// What the operator remembers between passes: it saves requests and shows changes. Losing it only delays decisions: timers begin again.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { lagOf, leaderOf } from './assess/members.ts';
 import { noteOf, observationsIn, runningTimers } from './assess/running-timers.ts';

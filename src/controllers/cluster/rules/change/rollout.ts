@@ -2,6 +2,15 @@
 // Pod, or a new Pod.
 // Danger avoided: a wrong change, or one restart too many, costs quorum. So each restart needs all other voters healthy
 // and connected.
+//
+// A rollout waits for the first of these:
+// 1. An earlier rule that acts, pauses the cluster, or lacks one of the needs of this rule (plan.ts).
+// 2. `rollout.paused`, members that join or leave, or a voter that is not well or has failed with the new spec (below).
+// 3. A maintenance window (gates/restart.ts).
+// 4. The steps before another version, the check of images, and the snapshot before (gates/version-gate.ts, gates/images.ts).
+// 5. A quorum without the member, and the connections of the others (below).
+// 6. A cordoned node, the PodDisruptionBudget (gates/restart.ts), and the transfer of leadership (gates/handover.ts).
+//
 // Why it evicts, and does not wait for Ready: docs/decisions/0007-how-a-change-reaches-the-members.md
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
