@@ -120,6 +120,7 @@ describe('a certificate in a Secret', () => {
     expect(decode((await find('server-tls')).data, 'tls.crt')).toBe(chain);
     await put('theirs', { ...data, ...encode({ 'tls.crt': `${chain}${damaged}` }) });
     await untilIdle();
+    expect(await problems()).toEqual([expect.stringContaining('tls.crt')]);
     expect(await problems()).toMatchSnapshot();
   });
 
@@ -182,6 +183,7 @@ describe('a certificate in a Secret', () => {
     await put('theirs', encode({ 'tls.crt': pair.certificate, 'tls.key': pair.key, 'ca.crt': first.certificate }));
     await create(byPerson);
     await untilIdle();
+    expect(await trusted()).toEqual([]);
     expect(await problems()).toMatchSnapshot();
   });
 

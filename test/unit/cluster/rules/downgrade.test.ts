@@ -42,6 +42,7 @@ table(downgrade, {
       withStatus({ downgrade: '3.6' }),
     ),
     says: cancels,
+    names: ['shop-ccccc'],
     printed: true,
   },
   'a lost member after all others have the older version: etcd does not end the downgrade without it': {
