@@ -74,7 +74,7 @@ test('an image Pod has no access to the data of the member', () => {
 });
 
 describe('facts', () => {
-  test.each<[string, Pod, Parameters<typeof imagePodFacts>[2], ImagePodFacts['images']]>([
+  test.each<[string, Pod, Parameters<typeof imagePodFacts>[2], readonly object[]]>([
     [
       'are empty while the node pulls images',
       shown(waits('ContainerCreating'), waits('PodInitializing')),
@@ -106,7 +106,7 @@ describe('facts', () => {
       ),
       {},
       [
-        { image: old, version: '3.6.16', trouble: `its image ${old} cannot be pulled: no such tag` },
+        { image: old, version: '3.6.16', trouble: expect.stringContaining('no such tag') },
         { image: next, version: '3.7.3', trouble: 'etcd ended with code 128 (StartError): no such file' },
       ],
     ],

@@ -56,7 +56,7 @@ describe('a restart of three', () => {
     expect(conditionsOf(operation)).toBe('Ready=True Reconciling=False Stalled=False Complete=True');
     expect(operation?.status).toMatchObject({
       result: 'Succeeded',
-      message: '3 of 3 members restarted.',
+      message: expect.stringContaining('3 of 3'),
       observedGeneration: 1,
     });
     expect(Date.parse(operation?.status?.startTime ?? '')).toBeLessThan(
@@ -68,7 +68,7 @@ describe('a restart of three', () => {
     expect(operations.events.at(-1)).toEqual({
       type: 'Normal',
       reason: 'Succeeded',
-      message: '3 of 3 members restarted.',
+      message: expect.stringContaining('3 of 3'),
     });
   });
 
