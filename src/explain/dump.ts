@@ -1,6 +1,7 @@
 // A dump: one observation of one cluster, for a bug report or a test. A debug page writes it, and `explain` reads it. Pure.
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
+import { isRecord } from '../values/same.ts';
 import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
 
@@ -90,7 +91,3 @@ function firstWrong(observed: unknown): string | undefined {
 
 const isDump = (found: object): found is Dump =>
   'operator' in found && typeof found.operator === 'string' && 'at' in found && typeof found.at === 'string';
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}

@@ -7,6 +7,7 @@ import { disposition, EtcdError, isRefusal, KubeError } from '../../errors.ts';
 import { oncePerObject } from '../../values/memo.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds } from '../../values/time.ts';
+import { observeAgainMs } from '../passes.ts';
 import { writeStatus } from '../status.ts';
 import { clusterName } from './assess/identity.ts';
 import type { Act } from './gates/rule.ts';
@@ -228,7 +229,6 @@ function failed(ports: Ports, key: string, decided: Plan, error: unknown): void 
 
 /** If the view is still outdated after this time, the cause is another one: for example an object with this name but without our labels. */
 const outdatedMs = 2_000;
-const observeAgainMs = 200;
 const quickMs = 250;
 const settledMs = 5_000;
 

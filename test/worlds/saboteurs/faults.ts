@@ -4,6 +4,7 @@ import type { Observed } from '../../../src/controllers/cluster/observed/observe
 import type { StagedRule } from '../../../src/controllers/cluster/plan.ts';
 import type { Step, StepKind } from '../../../src/controllers/cluster/steps/step.ts';
 import type { Reason } from '../../../src/crd/reasons.ts';
+import { oncePerObject } from '../../../src/values/memo.ts';
 import type { Lie } from './lies.ts';
 
 export type Fault = (rules: readonly StagedRule[]) => readonly StagedRule[];
@@ -58,13 +59,8 @@ export const told = (name: string, ...lies: readonly Lie[]): Fault =>
   deciding(name, (o, real) => real(lies.reduce((seen, lie) => lie(seen), o)));
 
 export function allTold(lie: Lie): Fault {
-  const lies = new WeakMap<Observed, Observed>();
-  const oncePerLook: Lie = (o) => {
-    const seen = lies.get(o) ?? lie(o);
-    lies.set(o, seen);
-    return seen;
-  };
-  return (rules) => together(...rules.map(({ name }) => told(name, oncePerLook)))(rules);
+  const once = oncePerObject(lie);
+  return (rules) => together(...rules.map(({ name }) => told(name, once)))(rules);
 }
 
 /** The rule never gives the answer with this reason. */
