@@ -98,6 +98,8 @@ test/unit/cluster/inherited-looks.test.ts:
 test/unit/cluster/join.test.ts:
   - a member whose image is possibly missing is not ready to start
   - a foreign Pod with the name of a member is not the member
+test/unit/cluster/loop-announcement.test.ts:
+  - a learner that waits for its announcement is not removed, whatever the election timeout
 test/unit/cluster/loop-images.test.ts:
   - the only voter is replaced only after its image is checked
 test/unit/cluster/loop-large-database.test.ts:

@@ -11,9 +11,15 @@ const imageOf = ({ spec }: Pod): string => spec?.containers[0]?.image ?? '';
 const versionsIn = async (ground: Ground) => (await ground.cluster()).status?.members?.map(({ version }) => version);
 
 /** Three voters become five, until the status says that a learner waits for its announcement. */
-async function untilOneWaits(ground: Ground, operator: Operator): Promise<Pod> {
-  await settled(ground, { size: 3, version: '3.6.15', recovery: { replaceAfter: '10s' } });
-  ground.etcd.missAnnouncements(16_000 / Ground.moveMs);
+async function untilOneWaits(
+  ground: Ground,
+  operator: Operator,
+  electionTimeout = '1s',
+  waitsMs = 16_000,
+): Promise<Pod> {
+  const etcd = { electionTimeout, autoCompaction: { mode: 'Periodic', period: '5m' } } as const;
+  await settled(ground, { size: 3, version: '3.6.15', etcd, recovery: { replaceAfter: '10s' } });
+  ground.etcd.missAnnouncements(waitsMs / Ground.moveMs);
   await ground.resize(5);
   const message = async () => (await ground.cluster()).status?.plan?.message ?? '';
   await untilTrue(ground, operator, async () => (await message()).includes('until etcd has confirmed its address'));
@@ -23,17 +29,23 @@ async function untilOneWaits(ground: Ground, operator: Operator): Promise<Pod> {
   return learner;
 }
 
-test('new members that miss their own announcement are neither restarted nor replaced', async () => {
-  const ground = new Ground();
-  const operator = new Operator(ground);
-  const learner = await untilOneWaits(ground, operator);
-  await untilSettled(ground, operator);
-  await expectWhole(ground, 5);
-  const after = await all(ground, pods);
-  expect(after.map(({ metadata }) => metadata?.uid)).toContain(learner.metadata?.uid);
-  expect(after.map(startsOf)).toEqual([1, 1, 1, 1, 1]);
-  expect(operator.errors).toEqual([]);
-});
+test.each([
+  ['1s', 16_000],
+  ['20s', 46_000],
+])(
+  'new members that miss their own announcement are neither restarted nor replaced: election timeout %s',
+  async (election, waitsMs) => {
+    const ground = new Ground();
+    const operator = new Operator(ground);
+    const learner = await untilOneWaits(ground, operator, election, waitsMs);
+    await untilSettled(ground, operator);
+    await expectWhole(ground, 5);
+    const after = await all(ground, pods);
+    expect(after.map(({ metadata }) => metadata?.uid)).toContain(learner.metadata?.uid);
+    expect(after.map(startsOf)).toEqual([1, 1, 1, 1, 1]);
+    expect(operator.errors).toEqual([]);
+  },
+);
 
 /** What the operator 0.1.0 wrote to restart such a learner: the same image with its digest, and the same hash. */
 async function addDigest(ground: Ground, pod: Pod): Promise<string> {

@@ -1,5 +1,6 @@
 // Whether a member is down, by all that one observation shows. For how long, timers.ts says. Pure.
 import { defragmentsAtStart } from '../../../etcd/arguments.ts';
+import { timingMs } from '../desired/arguments.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { PodFacts } from '../observed/pod.ts';
@@ -128,6 +129,11 @@ export const isSilent = (m: Member): boolean =>
 
 /** The learner waits for its own announcement, and no longer than is usual. That can outlast the shortest `recovery.replaceAfter`. */
 export const isAnnouncing = (o: Observed, m: Member): boolean =>
-  !m.answer.reachable && m.answer.announcing === true && !seenFor(o, stuckTimer(m), announcingMs);
+  !m.answer.reachable && m.answer.announcing === true && !seenFor(o, stuckTimer(m), announcingMs(o) + startMarginMs);
 
-const announcingMs = 30_000;
+/** After this time etcd repeats an announcement: five seconds and two election timeouts. */
+export const announcingMs = (o: Observed): number =>
+  5_000 + 2 * (timingMs(o.cluster.spec.etcd.electionTimeout) ?? 1_000);
+
+/** The timer also counts the start of the container. */
+const startMarginMs = 25_000;

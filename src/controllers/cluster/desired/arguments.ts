@@ -64,8 +64,8 @@ function etcdOptions(spec: EtcdClusterSpec): EtcdOptions {
     quotaBytes: quotaOf({ etcd, storage }),
     autoCompaction: etcd.autoCompaction,
     snapshotCount: etcd.snapshotCount,
-    heartbeatInterval: milliseconds(etcd.heartbeatInterval),
-    electionTimeout: milliseconds(etcd.electionTimeout),
+    heartbeatInterval: timingMs(etcd.heartbeatInterval),
+    electionTimeout: timingMs(etcd.electionTimeout),
     maxRequestSize: bytes(etcd.maxRequestSize),
     metrics: etcd.metrics,
     logLevel: etcd.logLevel?.toLowerCase(),
@@ -93,7 +93,7 @@ const bytes = (quantity: string | undefined): number | undefined =>
   quantity === undefined ? undefined : wholeQuantity(quantity);
 
 /** `duration`: such as `100ms` or `1s`. */
-function milliseconds(duration: string | undefined): number | undefined {
+export function timingMs(duration: string | undefined): number | undefined {
   const [, count, unit] = /^(\d+)(ms|s)$/.exec(duration ?? '') ?? [];
   return count === undefined ? undefined : Number(count) * (unit === 's' ? 1000 : 1);
 }

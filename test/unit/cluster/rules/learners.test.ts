@@ -44,7 +44,7 @@ table(learners, {
     printed: true,
   },
   'a learner whose announcement never comes is removed': {
-    given: observed(announcing, impatient, since('stuck b1', 30_000)),
+    given: observed(announcing, impatient, since('stuck b1', 32_000)),
     says: { kind: 'act', reason: 'RemovingLearner', steps: ['Latch shop-bbbbb', 'RemoveLearner shop-bbbbb'] },
   },
   'in an idle cluster, a learner that serves no clients gets the log entry that it possibly waits for': {

@@ -3,7 +3,7 @@
 import { replaceAfterMs } from '../../../../crd/recovery.ts';
 import { peerPort } from '../../../../etcd/arguments.ts';
 import { isConnected } from '../../assess/connections.ts';
-import { caughtUp, isAnnouncing } from '../../assess/down.ts';
+import { announcingMs, caughtUp, isAnnouncing } from '../../assess/down.ts';
 import { isLatched } from '../../assess/identity.ts';
 import {
   healthyVoters,
@@ -71,11 +71,12 @@ function waitForLearner(o: Observed, m: Member): Verdict | undefined {
 
 /**
  * A learner announces its address, and serves clients when it finds that in the raft log. For about half of those that get a raft snapshot,
- * the announcement is part of the snapshot. They announce again after 7 s: five seconds and two election timeouts.
+ * the announcement is part of the snapshot. They announce again, by default after 7 s.
  */
 function waitForAnswer(o: Observed, m: Member): Verdict {
   const message = `The learner ${m.name} cannot become a voter yet: ${fullTroubleOf(o, m)}.`;
-  if (isAnnouncing(o, m)) return wait('WaitingForLearner', message, { next: 'This usually takes about 7 s.' });
+  const usual = `This usually takes about ${String(Math.round(announcingMs(o) / 1000))} s.`;
+  if (isAnnouncing(o, m)) return wait('WaitingForLearner', message, { next: usual });
   return untilReplaced(o, m, wait('WaitingForLearner', message, { next: outlook(o) }));
 }
 
