@@ -197,12 +197,23 @@ async function write(ports: Ports, key: string, report: Report): Promise<EtcdClu
 
 async function writeAndNote(ports: Ports, key: string, { cluster, status }: Report): Promise<EtcdCluster> {
   try {
-    const written = await writeStatus(ports.actors, etcdClusters, cluster, status);
+    const written = await writeAsCRDAllows(ports, cluster, status);
     ports.onAccess(key, undefined);
     return written;
   } catch (error) {
     noteIfForbidden(ports, key, error);
     throw error;
+  }
+}
+
+/** An operator that is not allowed to read CRDs can run on those of 0.1.0. They lack `rollout.hop`, which only repeats `rollout.next`. */
+async function writeAsCRDAllows(ports: Ports, cluster: EtcdCluster, status: EtcdClusterStatus): Promise<EtcdCluster> {
+  try {
+    return await writeStatus(ports.actors, etcdClusters, cluster, status);
+  } catch (error) {
+    if (!(error instanceof KubeError) || error.code !== 'Invalid' || status.rollout?.hop === undefined) throw error;
+    const { hop: _, ...rollout } = status.rollout;
+    return writeStatus(ports.actors, etcdClusters, cluster, { ...status, rollout });
   }
 }
 
