@@ -82,7 +82,7 @@ test('a missing kubeconfig ends the operator with one line', async () => {
 
 test('the operator says what a new Kubernetes lacks, then works there, and the plugin shows it', async () => {
   await using operator = startOperator();
-  await operator.says(`kubectl apply --server-side -k ${installed}/manifests/crd`);
+  await operator.says(`kubectl apply --server-side --force-conflicts -k ${installed}/manifests/crd`);
   for (const part of found('manifests/*')) await run('kubectl', 'apply', '--server-side', '-k', join(installed, part));
   await run('kubectl', 'wait', 'crd', '--all', '--for=condition=Established');
   await operator.says('create the namespace etcd-operator-system');

@@ -212,7 +212,8 @@ const ofOperator: readonly Alert[] = [
     for: '10m',
     summary: 'The etcd-operator lacks a permission, or its CRDs are old',
     meaning: 'The operator cannot read a cluster or write its status. Or the CRDs are older than the operator.',
-    impact: 'The operator does not care for some clusters, and their status is old.',
+    impact:
+      'The operator does not repair some clusters, and their status is old. With older CRDs, a new replica does no work at all.',
     diagnosis: `${operatorLog} names the permission, the cluster or the CRD.`,
     mitigation: 'Install roles and CRDs of the same version as the operator. See [install](install.md).',
   },

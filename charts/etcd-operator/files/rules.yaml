@@ -146,5 +146,5 @@ groups:
           severity: warning
         annotations:
           summary: The etcd-operator lacks a permission, or its CRDs are old
-          description: The operator does not care for some clusters, and their status is old. `kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1` names the permission, the cluster or the CRD.
+          description: The operator does not repair some clusters, and their status is old. With older CRDs, a new replica does no work at all. `kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1` names the permission, the cluster or the CRD.
           runbook_url: docs/alerts.md#etcdoperatormisconfigured

@@ -9,7 +9,7 @@ import { FakeClock, settle } from '../../support/fake-clock.ts';
 import { FakeKube } from '../../support/fake-kube.ts';
 
 const advice =
-  'This replica does no work until you apply the CRDs of this version: `kubectl apply --server-side -k manifests/crd`, or `helm upgrade` with crds.enabled.';
+  'This replica does no work until you apply the CRDs of this version: `kubectl apply --server-side --force-conflicts -k manifests/crd`, or `helm upgrade` with crds.enabled.';
 
 /** A CRD of this version. `from` is replaced by `to`. */
 function kind(plural: string, from = '', to = ''): Definition {
