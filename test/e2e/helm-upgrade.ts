@@ -1,5 +1,5 @@
 // `helm upgrade` from the chart of the previous release, under a writer: with both strategies of a Deployment, and with CRDs that Helm
-// upgrades or that a person applies later.
+// upgrades, that a person applies later, or that the operator is not allowed to read.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +17,7 @@ import { askReplica, install, lastDump, leadingPod, operatorNamespace, replicas 
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
 import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
 import { stays, until } from '../support/e2e/wait.ts';
+import { go, v37 } from '../support/e2e/walks.ts';
 
 interface Way {
   readonly recreate: boolean;
@@ -32,41 +33,56 @@ const ways: Readonly<Record<string, Way>> = {
 };
 
 const release = 'etcd-operator';
-const command = 'kubectl apply --server-side -k manifests/crd';
+const command = 'kubectl apply --server-side --force-conflicts -k manifests/crd';
 const [metricsPort, healthPort] = [8080, 8081];
 
-export const helmUpgrades: readonly Scenario[] = Object.entries(ways).map(([name, way]) => ({
-  name,
-  level: 'full',
-  builds: ['helm'],
-  lane: 'operator',
-  onlyLocal: true,
-  prepare: buildEarlier,
-  run: (trial) => upgrade(trial, way),
-}));
+const common = { level: 'full', builds: ['helm'], lane: 'operator', onlyLocal: true, prepare: buildEarlier } as const;
+
+export const helmUpgrades: readonly Scenario[] = [
+  ...Object.entries(ways).map(([name, way]) => ({ ...common, name, run: (trial: Trial) => upgrade(trial, way) })),
+  { ...common, name: 'helm-upgrade-unread-crds', builds: ['helm', 'etcd-3.7'], run: upgradeOnUnreadCRDs },
+];
 
 async function upgrade(trial: Trial, way: Way): Promise<void> {
   await installEarlier(trial, way);
   const { writer } = await underWriter(trial, 'etcd', { size: 3 });
   const old = await replicas(trial);
 
-  const image = imageValues(await imageReference('operator'));
-  await helm(trial, 'upgrade', release, join(checkout, 'charts/etcd-operator'), '--reset-then-reuse-values', image);
+  await helmUpgrade(trial);
   if (!way.crds) {
     await waitsForCRDs(trial, old, way);
-    await trial.kubectl(['apply', '--server-side', '-k', join(checkout, 'manifests/crd')]);
+    await trial.kubectl(['apply', '--server-side', '--force-conflicts', '-k', join(checkout, 'manifests/crd')]);
     trial.tell('applied the CRDs');
   }
+  await newOperatorLeads(trial, old);
+  await until('the new operator to look at the cluster', async () => ({ is: await lastDump(trial, 'etcd') }));
+  await settled(trial, 'etcd');
+  await servedThroughout(writer, 3);
+}
 
+/** Without a ClusterRole the operator cannot know that its CRDs are old. It works on them, also through a change of version. */
+async function upgradeOnUnreadCRDs(trial: Trial): Promise<void> {
+  await installEarlier(trial, { recreate: false, crds: false }, `--set=watchNamespaces={${trial.namespace}}`);
+  const { writer } = await underWriter(trial, 'etcd', { size: 3 });
+  const old = await replicas(trial);
+  await helmUpgrade(trial);
+  await newOperatorLeads(trial, old);
+  await go(trial, 'etcd', { size: 3, version: v37 });
+  await servedThroughout(writer, 3);
+}
+
+async function helmUpgrade(trial: Trial): Promise<void> {
+  const image = imageValues(await imageReference('operator'));
+  await helm(trial, 'upgrade', release, join(checkout, 'charts/etcd-operator'), '--reset-then-reuse-values', image);
+}
+
+async function newOperatorLeads(trial: Trial, old: readonly string[]): Promise<void> {
   await until('only new replicas to be left, and one to lead', async () => {
     const [now, leading] = [await replicas(trial), await leadingPod(trial)];
     const isNew = now.includes(leading) && !now.some((name) => old.includes(name));
     return isNew ? { is: true } : { seen: `"${leading}" leads, of ${now.join(', ')}` };
   });
   trial.tell('the new operator leads');
-  await until('the new operator to look at the cluster', async () => ({ is: await lastDump(trial, 'etcd') }));
-  await settled(trial, 'etcd');
-  await servedThroughout(writer, 3);
 }
 
 /** The new replica names the command and leaves the Lease alone. With Recreate, no old replica is left to hold it. */
@@ -89,7 +105,7 @@ async function waitsForCRDs(trial: Trial, old: readonly string[], { recreate }: 
 }
 
 /** Replaces the operator that kubectl has installed, until the end of the scenario. */
-async function installEarlier(trial: Trial, { recreate, crds }: Way): Promise<void> {
+async function installEarlier(trial: Trial, { recreate, crds }: Way, ...more: readonly string[]): Promise<void> {
   const { local } = trial;
   promise(local !== undefined, 'the nodes are not ours');
   const earlier = await earlierVersion((line) => trial.tell(line));
@@ -101,9 +117,10 @@ async function installEarlier(trial: Trial, { recreate, crds }: Way): Promise<vo
     await install(trial);
   });
   await uninstallOperator((args, options) => local.kubectl(args, options));
-  await trial.kubectl(['apply', '--server-side', '--force-conflicts', '-k', join(earlier.manifests, 'crd')]);
+  const manager = `--field-manager=${crds ? 'kubectl' : 'another-tool'}`;
+  await trial.kubectl(['apply', '--server-side', '--force-conflicts', manager, '-k', join(earlier.manifests, 'crd')]);
   if (crds) await giveCRDsToHelm(trial);
-  const values = [imageValues(earlier.image), `--set=crds.enabled=${String(crds)}`];
+  const values = [imageValues(earlier.image), `--set=crds.enabled=${String(crds)}`, ...more];
   if (recreate) values.push('--set=updateStrategy.type=Recreate');
   await helm(trial, 'install', release, await earlierChart(folder), '--wait', ...values);
 }

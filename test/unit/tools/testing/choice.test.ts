@@ -84,6 +84,7 @@ describe('npm test', () => {
       'helm-upgrade-recreate',
       'helm-upgrade-old-crds',
       'helm-upgrade-old-crds-recreate',
+      'helm-upgrade-unread-crds',
       'release-files',
       'node-cut',
       'drain-amid-growth',
