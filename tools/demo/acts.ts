@@ -73,7 +73,7 @@ async function prove(trial: Trial, writer: Writer, screen: Screen): Promise<void
   const verdict = await writer.verify(5);
   const found = await memberPods(trial, cluster);
   for (const { endpoint, keys = 0, revision = 0 } of verdict.members) {
-    const pod = found.find(({ status }) => endpoint === `http://${status?.podIP}:2379`);
+    const pod = found.find(({ metadata }) => endpoint.includes(`//${metadata.name}.`));
     const what = `${keys.toLocaleString('en')} keys at revision ${revision.toLocaleString('en')}`;
     screen.done(`${pod?.metadata.name ?? endpoint} has all of them: ${what}`);
   }
