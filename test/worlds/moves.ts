@@ -12,7 +12,6 @@ import {
   hasQuorum,
   listedNames,
   upVoters,
-  voters,
   type World,
   type WorldMember,
 } from './world.ts';
@@ -223,5 +222,3 @@ function join(w: World): World {
   });
   return isMoved ? { ...w, members } : w;
 }
-
-export const isVoterUp = (w: World, name: string): boolean => voters(w).some((m) => m.name === name && isUp(m));

@@ -1,6 +1,6 @@
 // The kinds that scenarios touch, as the API server addresses them.
 import type { V1Deployment, V1Namespace, V1PersistentVolume } from '@kubernetes/client-node';
-import type { Kind, KubeObject, Raw } from '../../../src/kube/objects.ts';
+import type { Kind, Raw } from '../../../src/kube/objects.ts';
 
 export { etcdClusters, etcdOperations, etcdSnapshots, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
 export {
@@ -37,12 +37,5 @@ export const deployments: Kind<Deployment> = {
   apiVersion: 'apps/v1',
   kind: 'Deployment',
   plural: 'deployments',
-  namespaced: true,
-};
-
-export const endpointSlices: Kind<KubeObject> = {
-  apiVersion: 'discovery.k8s.io/v1',
-  kind: 'EndpointSlice',
-  plural: 'endpointslices',
   namespaced: true,
 };
