@@ -115,6 +115,9 @@ test/unit/cluster/loop-quorum-lost.test.ts:
   - a volume that exists without its PVC is not lost
   - a new member that lost its volume before its start gets another one
   - the log of a member is read again after the next loss of quorum
+test/unit/cluster/loop-recovery-waits.test.ts:
+  - an operation that waits stops no member while a volume can come back
+  - an operation from the time with a quorum never recovers a cluster
 test/unit/cluster/loop-restore-in-place.test.ts:
   - an operation replaces only the etcd cluster that it names
   - an etcd cluster whose data was replaced never comes back
@@ -308,6 +311,9 @@ test/unit/cluster/rules/quorum.test.ts:
   - a person hears about Pods that no node takes
   - members that ask for a user do not count as lost
   - the status does not blame the network when TLS fails
+test/unit/cluster/rules/recover-quorum-asked.test.ts:
+  - an operation that has waited gives up no member in a later outage
+  - a survivor that was chosen does not replace a member that has come back since
 test/unit/cluster/rules/recover-quorum.test.ts:
   - a member that can come back is given up only by name
   - members that are a quorum are never given up
@@ -480,6 +486,8 @@ test/unit/kube/namespace-leases.test.ts:
   - no write begins where another operator can work
 test/unit/operation/controller.test.ts:
   - one operator works in a namespace
+test/unit/operation/on-members.test.ts:
+  - no rule works on an operation that waits to begin
 test/unit/operation/recover-quorum.test.ts:
   - the old PVC is used only if no member has data
 test/unit/pki/authority.test.ts:

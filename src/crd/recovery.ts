@@ -2,7 +2,8 @@
 import { quorum } from '../etcd/quorum.ts';
 import { durationMs } from '../values/duration.ts';
 import { listedShortly } from '../values/sentence.ts';
-import type { EtcdClusterSpec } from './etcdcluster.ts';
+import { milliseconds } from '../values/time.ts';
+import type { Condition, EtcdClusterSpec, EtcdClusterStatus } from './etcdcluster.ts';
 
 /** How long a member must be down before the operator replaces it, in milliseconds. Undefined means never. */
 export const replaceAfterMs = ({ recovery: { replaceAfter } }: EtcdClusterSpec): number | undefined =>
@@ -48,6 +49,17 @@ export function whyNotRecovered(left: DataLeft, asked: RecoveryAsked): string | 
   return candidates(left, asked).length > 0 ? undefined : whyNoCandidate(left, asked);
 }
 
+/** Why no wait helps: lost data does not come back. Undefined: a member that is away can return or turn out to be lost, for example. */
+export function whyNever(left: DataLeft, asked: RecoveryAsked): string | undefined {
+  const { survivors, away, lost } = left;
+  const { survivor, givenUp = [] } = asked;
+  const ifAllReturn = candidates({ ...left, survivors: [...survivors, ...away] }, asked);
+  // The status names an old PVC, or a learner, only when no voter has data.
+  const isHidden =
+    survivor !== undefined && survivors.length === 0 && away.length > 0 && ![...lost, ...givenUp].includes(survivor);
+  return ifAllReturn.length > 0 || isHidden ? undefined : whyNoCandidate(left, asked);
+}
+
 function whyNoCandidate({ survivors, oldPVC }: DataLeft, { survivor, givenUp = [] }: RecoveryAsked): string {
   const named = survivors.filter((name) => givenUp.includes(name) && (survivor ?? name) === name);
   if (named.length > 0) return `${listedShortly(named)} still has data, but givenUp names it. Remove it from givenUp`;
@@ -55,4 +67,26 @@ function whyNoCandidate({ survivors, oldPVC }: DataLeft, { survivor, givenUp = [
   return oldPVC === undefined
     ? 'no member has data. To go back to a snapshot, create an EtcdOperation of type Restore'
     : `no member has data. To continue with the data from before the last recovery, set survivor to ${oldPVC}`;
+}
+
+// An EtcdOperation is for the outage of its time. All times are by the clock of the operator, in milliseconds since the epoch.
+
+/** The status reports a loss this much later at most, because members that hang hold up an observation. */
+export const noticeMs = 10_000;
+
+/** The author of the operation could not know of this. `acceptedAt`: when the operator first saw the operation. */
+const isNewsTo = (acceptedAt: number, time: number): boolean => time > acceptedAt + noticeMs;
+
+export const availability = (status: EtcdClusterStatus | undefined): Condition | undefined =>
+  status?.conditions?.find(({ type }) => type === 'Available');
+
+/** The cluster was available in between, or possibly was. Members that a person has given up can have newer writes now. */
+export const isLaterOutage = (status: EtcdClusterStatus | undefined, acceptedAt: number): boolean =>
+  isNewsTo(acceptedAt, milliseconds(availability(status)?.lastTransitionTime ?? ''));
+
+/** Survivors that possibly came back after a person has chosen another one. They can have more data. `since`: of these lists. */
+export function overlooked(left: DataLeft, asked: RecoveryAsked, since: number, acceptedAt: number): readonly string[] {
+  const { survivor, givenUp = [] } = asked;
+  if (survivor === undefined || !isNewsTo(acceptedAt, since)) return [];
+  return left.survivors.filter((name) => name !== survivor && !givenUp.includes(name));
 }

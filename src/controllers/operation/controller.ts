@@ -54,5 +54,5 @@ function nextOperationPassMs({ now }: ObservedOperation, plan: OperationPlan): n
   if (plan.kind === 'over') return plan.until === undefined ? undefined : Math.min(plan.until - now, longestMs);
   if (plan.kind === 'succeeded' || plan.kind === 'refused') return 0;
   if (plan.kind === 'delete') return undefined;
-  return plan.kind === 'stalled' || natureOf(plan.reason) === 'purpose' ? idleMs : inProgressMs;
+  return plan.kind === 'inProgress' && natureOf(plan.reason) !== 'purpose' ? inProgressMs : idleMs;
 }

@@ -5,12 +5,12 @@ import type { OperationType } from '../../crd/etcdoperation.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import { restoreReasons } from '../../crd/reasons/restore.ts';
 import { snapshotReasons } from '../../crd/reasons/snapshot.ts';
-import { whyNotRecovered } from '../../crd/recovery.ts';
 import { durationMs } from '../../values/duration.ts';
 import { milliseconds, isMadeSince } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
-import { inProgress, refused, withPlan, type OperationProgress } from './progress.ts';
-import { isFirstPass, whyNotNow, refusedInFirstPass, replacedData, whyOtherCluster, whyPaused } from './refusals.ts';
+import { inProgress, refused, waiting, withPlan, type OperationProgress } from './progress.ts';
+import { recoverQuorumProgress } from './recovery.ts';
+import { hasBegun, replacedData, whyNoMember, whyNotBegun, whyNotNow, whyOtherCluster, whyPaused } from './refusals.ts';
 
 export type OperationPlan =
   | OperationProgress
@@ -61,9 +61,9 @@ const stalled = (reason: string, message: string): OperationProgress => ({ kind:
 // CheckIntegrity. The controller of clusters compares the data in its next pass. The status of the cluster then has the result.
 
 function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  const refusal = isFirstPass(o) ? whyNotNow(cluster) : undefined;
+  const obstacle = hasBegun(o) ? undefined : whyNotNow(cluster);
   const words = 'The operator compares the data. This takes about 3 s for each GB.';
-  return finishedComparison(o, cluster) ?? refusal ?? inProgress('ComparingData', words);
+  return finishedComparison(o, cluster) ?? obstacle ?? inProgress('ComparingData', words);
 }
 
 function finishedComparison(
@@ -94,8 +94,8 @@ function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   const members = (cluster.status?.members ?? []).filter(
     ({ name, role }) => role === 'voter' && [undefined, name].includes(member),
   );
-  const refusal = refusedInFirstPass(o, cluster);
-  if (refusal !== undefined) return refusal;
+  const obstacle = whyNotBegun(o, cluster);
+  if (obstacle !== undefined) return obstacle;
   if (members.length === 0 && member !== undefined) return refused('MemberLeft', `${member} is no longer a voter`);
   const done = members.filter((m) => isDefragmented(o, m));
   const count = `${String(done.length)} of ${String(members.length)} members defragmented.`;
@@ -120,65 +120,28 @@ function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   const members = cluster.status?.members ?? [];
   if (members.some(({ name, leader }) => name === member && leader === true))
     return { kind: 'succeeded', reason: 'Succeeded', message: `${member} is the leader.` };
-  const refusal = refusedInFirstPass(o, cluster) ?? refusedInTime(o, member);
-  return refusal ?? withPlan(cluster, 'MovingLeader', `${member} is not the leader yet.`);
+  const obstacle = whyNotBegun(o, cluster);
+  if (obstacle?.kind === 'refused') return obstacle;
+  const { metadata, status } = o.operation;
+  const since = obstacle === undefined ? status?.startTime : metadata?.creationTimestamp;
+  return refusedInTime(o.now - milliseconds(since ?? ''), member) ?? obstacle ?? withPlan(cluster, 'MovingLeader', `${member} is not the leader yet.`);
 }
 
 /** A transfer takes milliseconds. It must not come as a surprise hours later. */
-function refusedInTime(
-  { now, operation: { status } }: ObservedOperation,
-  member: string,
-): OperationProgress | undefined {
-  const isLate = now - milliseconds(status?.startTime ?? '') >= longestMoveMs;
-  return isLate
-    ? refused('NotMoved', `${member} could not take over within a minute, because not all members were healthy`)
+const refusedInTime = (waitedMs: number, member: string): OperationProgress | undefined =>
+  waitedMs >= longestMoveMs
+    ? refused('NotMoved', `${member} could not take over within a minute: a member was not healthy, or the cluster was paused`)
     : undefined;
-}
 
 const longestMoveMs = 60_000;
-
-// RecoverQuorum. The rules of the cluster do the work. What cannot begin in the first pass is refused for good: otherwise a forgotten
-// operation would give members up at the next failure.
-
-function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  const { metadata, spec } = o.operation;
-  const { recoveries = [] } = cluster.status ?? {};
-  const done = recoveries.find((each) => each.clusterID === spec.clusterID && each.operation === metadata?.name);
-  if (done === undefined) return whyOtherCluster(o, cluster) ?? beginRecovery(cluster, spec);
-  const { survivor = 'an old member', lastIndex } = done;
-  const index = lastIndex === undefined ? '' : ` up to log index ${String(lastIndex)}`;
-  return (
-    replacedData(cluster, `the data of ${survivor}${index}`, done) ??
-    withPlan(cluster, 'RecoveringQuorum', 'The cluster continues with the data that is left.')
-  );
-}
-
-function beginRecovery(cluster: EtcdCluster, asked: ObservedOperation['operation']['spec']): OperationProgress {
-  const why = whyNoRecovery(cluster, asked);
-  return why === undefined
-    ? inProgress('RecoveringQuorum', 'The operator is about to stop the members that are left.')
-    : refused('NotRecovered', why);
-}
-
-function whyNoRecovery(
-  { spec, status }: EtcdCluster,
-  asked: ObservedOperation['operation']['spec'],
-): string | undefined {
-  const { quorumLoss, restore } = status ?? {};
-  if (spec.storage.medium === 'Memory') return 'the data is in memory, and ends with the Pods';
-  if (restore !== undefined) return 'the cluster is being restored from a snapshot';
-  if (quorumLoss === undefined) return 'quorum is not lost';
-  const survivors = quorumLoss.survivors.map(({ name }) => name);
-  return whyNotRecovered({ ...quorumLoss, survivors }, asked);
-}
 
 // ReplaceMember. The rules `scale` and `departures` do the work. Complete when the member has left, and the cluster has all its voters.
 
 function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const { spec } = o.operation;
   const { member = '' } = spec;
-  const refusal = isFirstPass(o) ? (whyOtherCluster(o, cluster) ?? whyNoReplacement(cluster, member)) : undefined;
-  if (refusal !== undefined) return refusal;
+  const obstacle = whyNoReplacement(o, cluster, member);
+  if (obstacle !== undefined) return obstacle;
   if (isVoter(cluster, member)) return withPlan(cluster, 'ReplacingMember', `${member} is still a member.`);
   const { size = 0, readyMembers, wantedSize } = cluster.status ?? {};
   if (readyMembers === wantedSize && size === wantedSize)
@@ -189,10 +152,17 @@ function replaceMemberProgress(o: ObservedOperation, cluster: EtcdCluster): Oper
 const isVoter = ({ status }: EtcdCluster, member: string): boolean =>
   status?.members?.some(({ name, role }) => name === member && role === 'voter') === true;
 
-const whyNoReplacement = (cluster: EtcdCluster, member: string): OperationProgress | undefined =>
-  isVoter(cluster, member)
-    ? (whyPaused(cluster) ?? whyNotNow(cluster))
-    : refused('NoSuchMember', `the cluster has no voter ${member}`);
+function whyNoReplacement(o: ObservedOperation, cluster: EtcdCluster, member: string): OperationProgress | undefined {
+  if (hasBegun(o)) return undefined;
+  const notYet = isVoter(cluster, member) ? undefined : waiting('NoSuchMember', `${member} is no voter yet`);
+  return (
+    whyOtherCluster(o, cluster) ??
+    whyNoMember(cluster, member, 'NoSuchMember') ??
+    whyNotNow(cluster) ??
+    whyPaused(cluster) ??
+    notYet
+  );
+}
 
 // Restart. The rule `rollout` replaces the Pods. Complete when the Pod of each voter is younger than the operation, and ready.
 

@@ -1,9 +1,12 @@
 // The words that all types of operations share. Pure.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 
-/** `stalled`: a person must act. The operation then continues by itself. `refused`: the operation ends, and has changed nothing. */
+/**
+ * `waiting`: the operation cannot begin yet, and no rule works on it. `stalled`: a person must act. The operation then continues by itself.
+ * `refused`: the operation ends, and has changed nothing.
+ */
 export interface OperationProgress {
-  readonly kind: 'inProgress' | 'stalled' | 'succeeded' | 'refused';
+  readonly kind: 'waiting' | 'inProgress' | 'stalled' | 'succeeded' | 'refused';
   readonly reason: string;
   readonly message: string;
 }
@@ -16,7 +19,13 @@ export function withPlan({ status }: EtcdCluster, reason: string, progress: stri
   return plan.kind === 'Stalled' ? { kind: 'stalled', reason: plan.reason, message } : inProgress(plan.reason, message);
 }
 
-/** For good: otherwise a forgotten operation would act at the next chance, for example in the middle of an outage. */
+export const waiting = (reason: string, why: string): OperationProgress => ({
+  kind: 'waiting',
+  reason,
+  message: `The operation begins as soon as it can: ${why}.`,
+});
+
+/** For good. Only where no wait helps, or where the operation would act in an outage that nobody has asked about. */
 export const refused = (reason: string, why: string): OperationProgress => ({
   kind: 'refused',
   reason,

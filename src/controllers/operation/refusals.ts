@@ -1,23 +1,27 @@
-// Why a task on running members cannot begin. What cannot begin in the first pass ends as refused, for good. Pure.
+// Why a task on running members cannot begin. It waits where that can help, and is refused for good otherwise. Pure.
 import type { EtcdCluster, RecoveryStatus } from '../../crd/etcdcluster.ts';
 import { quorum } from '../../etcd/quorum.ts';
 import type { ObservedOperation } from './observed.ts';
-import { refused, type OperationProgress } from './progress.ts';
+import { refused, waiting, type OperationProgress } from './progress.ts';
 
-/** Only this pass can refuse a task. Afterwards, the controller of clusters works on it. */
-export const isFirstPass = ({ operation }: ObservedOperation): boolean => operation.status?.startTime === undefined;
+/** From then on, the controller of clusters works on the task. */
+export const hasBegun = ({ operation }: ObservedOperation): boolean => operation.status?.startTime !== undefined;
 
 /** A task on the data of a cluster names its etcd cluster. */
 export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
-  const { clusterID = 'none', recoveries = [] } = status ?? {};
+  const { clusterID, recoveries = [] } = status ?? {};
   const { clusterID: wanted = '' } = o.operation.spec;
   if (clusterID === wanted) return undefined;
   if (recoveries.some((each) => each.clusterID === wanted))
     return refused('OtherCluster', `another operation has already replaced the etcd cluster ${wanted}`);
-  if (isFirstPass(o)) return refused('OtherCluster', `the cluster ID is ${clusterID}, and not ${wanted}`);
-  const message = 'The EtcdCluster was deleted and created again before this operation was complete.';
-  return { kind: 'refused', reason: 'OtherCluster', message };
+  if (hasBegun(o)) return { kind: 'refused', reason: 'OtherCluster', message: createdAgain };
+  // A cluster that takes over old PVCs gets their ID.
+  return clusterID === undefined
+    ? waiting('NotBootstrapped', 'the cluster has no cluster ID yet')
+    : refused('OtherCluster', `the cluster ID is ${clusterID}, and not ${wanted}`);
 }
+
+const createdAgain = 'The EtcdCluster was deleted and created again before this operation was complete.';
 
 /** The result of a task that has given the cluster other data. Undefined until the cluster has it. */
 export function replacedData(
@@ -35,26 +39,44 @@ export function replacedData(
 }
 
 /** For a task that changes members. `spec.member` must be a healthy voter, if it is set. */
-export const refusedInFirstPass = (o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
-  isFirstPass(o)
-    ? (whyPaused(cluster) ?? whyNotNow(cluster) ?? whyNotHealthy(cluster, o.operation.spec.member))
-    : undefined;
+export function whyNotBegun(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
+  const { member } = o.operation.spec;
+  if (hasBegun(o)) return undefined;
+  return (
+    whyNoMember(cluster, member, 'MemberNotHealthy') ??
+    whyNotNow(cluster) ??
+    whyPaused(cluster) ??
+    whyNotHealthy(cluster, member)
+  );
+}
 
 export function whyNotNow({ metadata, spec, status }: EtcdCluster): OperationProgress | undefined {
   const { size = 0, readyMembers = 0 } = status ?? {};
   if (metadata?.deletionTimestamp !== undefined) return refused('ClusterDeleting', 'the cluster is being deleted');
-  if (spec.size === 0) return refused('ClusterHibernated', 'the cluster has size 0');
+  if (spec.size === 0) return waiting('ClusterHibernated', 'the cluster has size 0');
   if (readyMembers < quorum(size))
-    return refused('QuorumLost', `only ${String(readyMembers)} of ${String(size)} members are healthy`);
+    return waiting('QuorumLost', `only ${String(readyMembers)} of ${String(size)} members are healthy`);
   return undefined;
 }
 
 export const whyPaused = ({ status }: EtcdCluster): OperationProgress | undefined =>
-  status?.phase === 'Paused' ? refused('ClusterPaused', 'the cluster is paused') : undefined;
+  status?.phase === 'Paused' ? waiting('ClusterPaused', 'the cluster is paused') : undefined;
+
+/** The name of a member is never used again. A cluster without members has not looked for them yet. */
+export function whyNoMember(
+  { status }: EtcdCluster,
+  member: string | undefined,
+  reason: string,
+): OperationProgress | undefined {
+  const names = (status?.members ?? []).filter(({ role }) => role !== 'removed').map(({ name }) => name);
+  return member === undefined || names.length === 0 || names.includes(member)
+    ? undefined
+    : refused(reason, `the cluster has no member ${member}`);
+}
 
 function whyNotHealthy({ status }: EtcdCluster, member: string | undefined): OperationProgress | undefined {
   const isFit = status?.members?.some(({ name, role, healthy }) => name === member && role === 'voter' && healthy);
   return member === undefined || isFit === true
     ? undefined
-    : refused('MemberNotHealthy', `${member} is not a healthy voter`);
+    : waiting('MemberNotHealthy', `${member} is not a healthy voter`);
 }

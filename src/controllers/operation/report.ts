@@ -13,6 +13,7 @@ export const reportOperation = (o: ObservedOperation, plan: OperationPlan): Etcd
 function progressStatus({ operation, cluster, now }: ObservedOperation, plan: OperationProgress): EtcdOperationStatus {
   const result = results[plan.kind];
   const isOver = result !== undefined;
+  const isWaiting = plan.kind === 'waiting';
   const { reason } = plan;
   const message = plan.message.slice(0, 4096);
   const is = (isSo: boolean, no = reason): Verdict => ({
@@ -22,13 +23,13 @@ function progressStatus({ operation, cluster, now }: ObservedOperation, plan: Op
   });
   const verdicts: Record<string, Verdict> = {
     Ready: is(result === 'Succeeded'),
-    Reconciling: is(plan.kind === 'inProgress'),
+    Reconciling: is(['waiting', 'inProgress'].includes(plan.kind)),
     Stalled: is(['stalled', 'refused'].includes(plan.kind), 'NotStalled'),
     Complete: is(isOver),
   };
   return withoutUndefined<EtcdOperationStatus>({
     observedGeneration: operation.metadata?.generation ?? 0,
-    startTime: operation.status?.startTime ?? (cluster === undefined ? undefined : rfc3339(now)),
+    startTime: operation.status?.startTime ?? (cluster === undefined || isWaiting ? undefined : rfc3339(now)),
     completionTime: isOver ? rfc3339(now) : undefined,
     result,
     message,

@@ -256,27 +256,6 @@ test('the first new member loses its data before another one has a copy: the old
   await expectKept(ground, survivor, 'after the second recovery');
 });
 
-test('a volume that still exists without its PVC is not lost', async () => {
-  const ground = new Ground();
-  await addOperator(ground);
-  await ground.create(3);
-  const operator = new Operator(ground);
-  await untilSettled(ground, operator);
-  ground.driver.reclaims = 'Retain';
-  const { status } = await ground.cluster();
-  const names = (status?.members ?? []).map(({ name }) => name);
-  for (const name of names.slice(0, 2)) removeObjects(ground, name);
-  await untilTrue(ground, operator, async () => (await ground.cluster()).status?.quorumLoss?.away.length === 2);
-  const lost = { ground, clusterID: status?.clusterID ?? '', names, writes: [] };
-  await recover(lost);
-  await finish(ground, operator);
-  expect((await operationOf(ground, 'go-on'))?.status).toMatchObject({
-    result: 'Refused',
-    message: expect.stringContaining(`${names.slice(0, 2).join(' and ')} can come back with their data.`),
-  });
-  expect((await ground.cluster()).status?.clusterID).toBe(lost.clusterID);
-});
-
 test('a node that does not answer is waited for, however long it takes, until a person gives its member up', async () => {
   const lost = await lose(3, 1, 1);
   const [, away = '', survivor = ''] = lost.names;

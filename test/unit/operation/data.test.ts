@@ -62,10 +62,10 @@ describe('a comparison', () => {
       { integrity: compared('01', 'x', 'y') },
       'succeeded Succeeded',
     ],
-    ['is refused at size 0', { wants: 0 }, 'refused ClusterHibernated'],
+    ['waits at size 0', { wants: 0 }, 'waiting ClusterHibernated'],
     ['is refused in a deleted cluster', { isDeleted: true }, 'refused ClusterDeleting'],
-    ['is refused without quorum', { readyMembers: 1 }, 'refused QuorumLost'],
-    ['that has begun is not refused any more', { readyMembers: 1, isBegun: true }, 'inProgress ComparingData'],
+    ['waits without quorum', { readyMembers: 1 }, 'waiting QuorumLost'],
+    ['that has begun goes on', { readyMembers: 1, isBegun: true }, 'inProgress ComparingData'],
   ])('%s', (_, given, says) => {
     expectProgress(progress({ type: 'CheckIntegrity' }, given), says);
   });
@@ -88,9 +88,10 @@ describe('the replacement of a member', () => {
     ],
     ['is complete then', left, 'succeeded Succeeded'],
     ['is refused for another etcd cluster', { clusterID: 'beef' }, 'refused OtherCluster'],
-    ['is refused for a member that does not vote', { members: [member('a', 'learner')] }, 'refused NoSuchMember'],
-    ['is refused without quorum', { readyMembers: 1 }, 'refused QuorumLost'],
-    ['is refused while the cluster is paused', { phase: 'Paused' }, 'refused ClusterPaused'],
+    ['is refused for a member that does not exist', { members: [member('b')] }, 'refused NoSuchMember'],
+    ['waits for a member that does not vote yet', { members: [member('a', 'learner')] }, 'waiting NoSuchMember'],
+    ['waits without quorum', { readyMembers: 1 }, 'waiting QuorumLost'],
+    ['waits while the cluster is paused', { phase: 'Paused' }, 'waiting ClusterPaused'],
   ])('%s', (_, given, says) => {
     expectProgress(progress({ type: 'ReplaceMember', clusterID: 'cafe', member: 'a' }, given), says);
   });

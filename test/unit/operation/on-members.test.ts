@@ -1,8 +1,9 @@
-// Operations on members that run: Defragment and MoveLeader. What cannot begin at the first observation never begins.
+// Operations on members that run: Defragment and MoveLeader. What cannot begin waits, if that can help.
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdCluster, EtcdClusterStatus, PlanStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationSpec, EtcdOperationStatus } from '../../../src/crd/etcdoperation.ts';
 import { planOperation } from '../../../src/controllers/operation/plan.ts';
+import { reportOperation } from '../../../src/controllers/operation/report.ts';
 import { expectProgress, restartSpec } from '../../support/operations.ts';
 import { exampleSpec } from '../desired/example.ts';
 
@@ -42,15 +43,33 @@ describe('an operation on members that run', () => {
   const oneDown = voters('a', 'b', 'c').map((m) => ({ ...m, healthy: m.name !== 'b' }));
 
   test.each<[string, Partial<EtcdOperationSpec>, Given, string]>([
-    ['a cluster at size 0', defragment, { size: 0 }, 'ClusterHibernated'],
-    ['a cluster that is being deleted', move, { deleting: true }, 'ClusterDeleting'],
-    ['a paused cluster', defragment, { status: { phase: 'Paused' } }, 'ClusterPaused'],
-    ['a member that is down', move, { status: { members: oneDown, readyMembers: 2 } }, 'MemberNotHealthy'],
-    ['a member that does not exist', { ...defragment, member: 'x' }, {}, 'MemberNotHealthy'],
-    ['a cluster without quorum', defragment, { status: { readyMembers: 1 } }, 'QuorumLost'],
-  ])('is refused at the first look, for good: %s', (_, spec, what, says) => {
-    expectProgress(progress(spec, what), `refused ${says}`);
-    expect(progress(spec, what, begun)).not.toMatchObject({ reason: says });
+    ['a cluster at size 0', defragment, { size: 0 }, 'waiting ClusterHibernated'],
+    ['a cluster that is being deleted', move, { deleting: true }, 'refused ClusterDeleting'],
+    ['a paused cluster', defragment, { status: { phase: 'Paused' } }, 'waiting ClusterPaused'],
+    [
+      'a member that is down',
+      { ...defragment, member: 'b' },
+      { status: { members: oneDown, readyMembers: 2 } },
+      'waiting MemberNotHealthy',
+    ],
+    [
+      'the next leader is down for a minute',
+      move,
+      { status: { members: oneDown, readyMembers: 2 } },
+      'refused NotMoved',
+    ],
+    ['a member that does not exist', { ...defragment, member: 'x' }, { size: 0 }, 'refused MemberNotHealthy'],
+    ['a cluster without quorum', defragment, { status: { readyMembers: 1 } }, 'waiting QuorumLost'],
+  ])('does not begin: %s', (_, spec, what, says) => {
+    expectProgress(progress(spec, what), says);
+    expect(progress(spec, what, begun)).not.toMatchObject({ reason: says.split(' ')[1] });
+  });
+
+  test('gets no start time while it waits, so no rule works on it', () => {
+    const o = { now, pods: {}, operation: { spec: restartSpec(defragment) }, cluster: clusterWith({ size: 0 }) };
+    const { conditions = [], ...status } = reportOperation(o, planOperation(o));
+    expect(Object.keys(status)).toEqual(['observedGeneration', 'message']);
+    expect(conditions.filter((each) => each.status === 'True').map(({ type }) => type)).toEqual(['Reconciling']);
   });
 
   test.each<[string, Partial<EtcdOperationSpec>, Given, string]>([

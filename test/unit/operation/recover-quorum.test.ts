@@ -1,8 +1,9 @@
-// The progress of a RecoverQuorum, and why it is refused for good.
-import { test } from '@jest/globals';
+// The progress of a RecoverQuorum, what it waits for, and why it is refused for good.
+import { describe, test } from '@jest/globals';
 import { planOperation } from '../../../src/controllers/operation/plan.ts';
 import type { EtcdClusterStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../src/crd/etcdoperation.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
 import { firstMembers } from '../../support/observed.ts';
 import { expectProgress, restartSpec } from '../../support/operations.ts';
 import { exampleSpec } from '../desired/example.ts';
@@ -27,12 +28,31 @@ function progress(status: Partial<EtcdClusterStatus>, asked: Partial<EtcdOperati
 
 test.each<[string, Partial<EtcdClusterStatus>, string, Partial<EtcdOperationSpec>?]>([
   ['that can begin', { clusterID: 'cafe', quorumLoss: lost }, 'inProgress RecoveringQuorum'],
-  ['while there is a quorum', { clusterID: 'cafe' }, 'refused NotRecovered'],
+  ['a moment before the status reports the loss', { clusterID: 'cafe' }, 'inProgress WaitingToRecover'],
+  ['for a cluster that has no ID yet', {}, 'waiting NotBootstrapped'],
+  ['of a paused cluster', { clusterID: 'cafe', quorumLoss: lost, phase: 'Paused' }, 'inProgress WaitingToRecover'],
   ['for another etcd cluster', { clusterID: 'beef', quorumLoss: lost }, 'refused OtherCluster'],
   [
     'while a member can come back',
     { clusterID: 'cafe', quorumLoss: { ...lost, away: ['b'], lost: ['a'] } },
+    'inProgress WaitingToRecover',
+  ],
+  [
+    'for a member without data, while another one can come back',
+    { clusterID: 'cafe', quorumLoss: { ...lost, away: ['b'], lost: ['a'] } },
     'refused NotRecovered',
+    { survivor: 'a' },
+  ],
+  [
+    'while the members with data are a quorum',
+    { clusterID: 'cafe', quorumLoss: { ...lost, survivors: [{ name: 'b' }, { name: 'c' }], lost: ['a'] } },
+    'inProgress WaitingToRecover',
+  ],
+  [
+    'for an old PVC, while the last volume is being deleted',
+    { clusterID: 'cafe', quorumLoss: { ...lost, survivors: [], away: ['c'] } },
+    'inProgress WaitingToRecover',
+    { survivor: 'd' },
   ],
   [
     'with that member given up',
@@ -73,7 +93,7 @@ test.each<[string, Partial<EtcdClusterStatus>, string, Partial<EtcdOperationSpec
   [
     'during the restore of a snapshot',
     { clusterID: 'cafe', quorumLoss: lost, restore: { bootstrap: { ...firstMembers, size: 1, members: ['d'] } } },
-    'refused NotRecovered',
+    'inProgress WaitingToRecover',
   ],
   ['that has begun', { recoveries }, 'inProgress RecoveringQuorum'],
   [
@@ -90,4 +110,41 @@ test.each([
   ['after another operation', [{ clusterID: 'cafe', operation: 'other', time }]],
 ])('one that was accepted finds another etcd cluster %s', (_, recoveries) => {
   expectProgress(progress({ clusterID: 'beef', recoveries }, {}, time), 'refused OtherCluster');
+});
+
+describe('one that has waited for a minute', () => {
+  const at = (second: number): string => rfc3339(Date.parse(time) + (second - 60) * 1_000);
+  const available = (reason: string, second: number): Partial<EtcdClusterStatus> => {
+    const status = reason === 'QuorumServes' ? 'True' : 'False';
+    return { conditions: [{ type: 'Available', status, reason, message: '', lastTransitionTime: at(second) }] };
+  };
+  const two = { ...lost, survivors: [{ name: 'c' }, { name: 'd' }], lost: ['a', 'b', 'e'] };
+
+  test.each<[string, Partial<EtcdClusterStatus>, string, Partial<EtcdOperationSpec>?]>([
+    ['in the same outage', { ...available('QuorumLost', -600), quorumLoss: lost }, 'inProgress RecoveringQuorum'],
+    [
+      'for a loss that was reported late',
+      { ...available('QuorumLost', 9), quorumLoss: lost },
+      'inProgress RecoveringQuorum',
+    ],
+    ['while members start', available('WaitingForQuorum', -600), 'inProgress WaitingToRecover'],
+    ['in a later outage', { ...available('QuorumLost', 30), quorumLoss: lost }, 'refused NotRecovered'],
+    ['after quorum has come back', available('QuorumServes', 5), 'refused NotRecovered'],
+    ['while there is a quorum', available('QuorumServes', -600), 'refused NotRecovered'],
+    ['after the cluster was hibernated', available('Hibernated', -600), 'refused NotRecovered'],
+    [
+      'with one of two survivors',
+      { quorumLoss: { ...two, sinceTime: at(-5) } },
+      'inProgress RecoveringQuorum',
+      { survivor: 'c' },
+    ],
+    [
+      'with a survivor, after another one has come back',
+      { quorumLoss: two },
+      'refused NotRecovered',
+      { survivor: 'c' },
+    ],
+  ])('%s', (_, status, says, asked = {}) => {
+    expectProgress(progress({ clusterID: 'cafe', ...status }, asked, at(0)), says);
+  });
 });

@@ -68,6 +68,6 @@ export type Seen = Pick<Observed, 'cluster' | 'now' | 'restart'>;
 export const closedNow = ({ cluster: { spec }, now, restart }: Seen): Closed | undefined =>
   restart?.ignoresWindows === true ? undefined : closedAt(spec.maintenance?.windows ?? [], now);
 
-/** Tasks of this type, from the moment that they cannot be refused any more. */
+/** Tasks of this type, from the moment that the controller of operations has accepted them. */
 export const acceptedTasks = ({ tasks = [] }: Pick<Observed, 'tasks'>, type: OperationType): readonly Task[] =>
   tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);

@@ -1,9 +1,16 @@
 // After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
 import type { EtcdOperationSpec } from '../../../crd/etcdoperation.ts';
 import { apiVersion, etcdOperations } from '../../../crd/kinds.ts';
-import { whyNotRecovered, type DataLeft, type RecoveryAsked } from '../../../crd/recovery.ts';
+import {
+  isLaterOutage,
+  overlooked,
+  whyNotRecovered,
+  type DataLeft,
+  type RecoveryAsked,
+} from '../../../crd/recovery.ts';
 import type { Restore } from '../../../crd/restore.ts';
 import { durationMs } from '../../../values/duration.ts';
+import { same } from '../../../values/same.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clusterName } from '../assess/identity.ts';
@@ -12,19 +19,33 @@ import { dataLeft, isLeaderless } from '../assess/survivor.ts';
 import { acceptedTasks } from '../assess/wanted.ts';
 import { isDoubted } from '../observed/latch.ts';
 import type { Observed } from '../observed/observed.ts';
+import type { Task } from '../observed/operation.ts';
 
 export interface Decision extends RecoveryAsked {
   /** Name of the EtcdOperation. Absent: the spec decides. */
   readonly operation?: string;
 }
 
-/** A person decides with an EtcdOperation. The spec decides only where all other members are lost for good. */
+/** A person decides with an EtcdOperation: the last one that can begin. The spec decides only where all other members are lost for good. */
 export function decisionOf(o: Observed): Decision | undefined {
-  const { clusterID } = o.cluster.status ?? {};
-  const task = acceptedTasks(o, 'RecoverQuorum').find(({ spec }) => spec.clusterID === clusterID);
+  const task = acceptedTasks(o, 'RecoverQuorum').findLast((each) => canBegin(o, each));
   if (task === undefined) return isDue(o) ? {} : undefined;
   const { survivor, givenUp } = task.spec;
   return { operation: task.operation, survivor, givenUp };
+}
+
+function canBegin(o: Observed, { spec, acceptedAt = o.now }: Task): boolean {
+  const { status } = o.cluster;
+  if (spec.clusterID !== status?.clusterID || isLaterOutage(status, acceptedAt)) return false;
+  const left = dataLeft(o);
+  return whyNotRecovered(left, spec) === undefined && overlooked(left, spec, sinceOf(o, left), acceptedAt).length === 0;
+}
+
+/** Since when these members are the survivors. The status is one observation behind. */
+function sinceOf({ cluster, now }: Observed, left: DataLeft): number {
+  const { survivors = [], sinceTime = '' } = cluster.status?.quorumLoss ?? {};
+  const reported = survivors.map(({ name }) => name);
+  return same(reported, left.survivors) ? milliseconds(sinceTime) : now;
 }
 
 /** When the spec decides. Undefined: never. */

@@ -8,8 +8,10 @@ export interface Task {
   readonly operation: string;
   /** Milliseconds since the epoch. */
   readonly createdAt: number;
-  /** The controller of operations has accepted the task. From then on, it never refuses the task. */
+  /** The controller of operations has accepted the task. Only then, rules work on it. */
   readonly accepted?: true;
+  /** When that was, by the clock of the operator. */
+  readonly acceptedAt?: number;
   readonly spec: EtcdOperationSpec;
 }
 
@@ -20,7 +22,9 @@ export const openTasks = (operations: readonly EtcdOperation[]): readonly Task[]
     .map(({ metadata, spec, status }) => ({
       operation: metadata?.name ?? '',
       createdAt: milliseconds(metadata?.creationTimestamp ?? ''),
-      ...(status?.startTime === undefined ? {} : { accepted: true as const }),
+      ...(status?.startTime === undefined
+        ? {}
+        : { accepted: true as const, acceptedAt: milliseconds(status.startTime) }),
       spec,
     }))
     .toSorted((a, b) => a.createdAt - b.createdAt || a.operation.localeCompare(b.operation));

@@ -28,7 +28,7 @@ export const recoverQuorum: Rule = {
   avoids: 'Members that only do not answer are given up, and serve clients beside the new cluster.',
   decide(o) {
     const { clusterID, quorumLoss, restore } = o.cluster.status ?? {};
-    // The status has said before who is left. So the user sees it, and an operation is refused for the same reasons.
+    // The status has said before who is left. So the user sees it, and an operation waits for the same reasons.
     if (clusterID === undefined || quorumLoss === undefined || restore !== undefined) return undefined;
     const decision = decisionOf(o);
     if (o.membership.known || decision === undefined) return undefined;

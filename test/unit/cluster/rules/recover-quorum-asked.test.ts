@@ -1,0 +1,87 @@
+// Which EtcdOperation recovers a cluster, if operations have waited.
+import { expect, test } from '@jest/globals';
+import type { Task } from '../../../../src/controllers/cluster/observed/operation.ts';
+import { recoverQuorum } from '../../../../src/controllers/cluster/rules/quorum/recover-quorum.ts';
+import type { EtcdOperationSpec } from '../../../../src/crd/etcdoperation.ts';
+import { rfc3339 } from '../../../../src/values/time.ts';
+import { lostVoter, nodeIs } from '../../../support/fates.ts';
+import { found } from '../../../support/from-snapshot.ts';
+import {
+  clusterID,
+  down,
+  member,
+  members,
+  nameOf,
+  now,
+  observed,
+  unreachable,
+  voter,
+  withoutQuorum,
+  withStatus,
+  type Modifier,
+} from '../../../support/observed.ts';
+import { restartSpec } from '../../../support/operations.ts';
+
+const ago = (minutes: number): number => now - minutes * 60_000;
+
+const task = (operation: string, minutes: number, changes: Partial<EtcdOperationSpec> = {}): Task => ({
+  operation,
+  createdAt: ago(minutes),
+  accepted: true,
+  acceptedAt: ago(minutes),
+  spec: restartSpec({ type: 'RecoverQuorum', clusterID, ...changes }),
+});
+
+/** The outage began an hour ago. Since these minutes, the status names these survivors. */
+const reported = (minutes: number, ...survivors: readonly string[]): Modifier =>
+  withStatus({
+    conditions: [
+      { type: 'Available', status: 'False', reason: 'QuorumLost', message: '', lastTransitionTime: rfc3339(ago(60)) },
+    ],
+    quorumLoss: {
+      survivors: survivors.map((short) => ({ name: nameOf(short) })),
+      away: [],
+      lost: [],
+      sinceTime: rfc3339(ago(minutes)),
+    },
+  });
+
+/** The name of the operation that begins. */
+function begins(tasks: readonly Task[], ...modifiers: readonly Modifier[]): string | undefined {
+  const given = { ...observed(...modifiers, withoutQuorum), tasks, restore: { program: found.program } };
+  const verdict = recoverQuorum.decide(given);
+  const step = verdict?.kind === 'act' ? verdict.steps[0] : undefined;
+  return step?.kind === 'ReplaceData' ? step.recovery.operation : undefined;
+}
+
+const survivor = (short: string) => member(short, voter(), down());
+const oneAway = [
+  members(lostVoter('a'), member('b', voter(), unreachable()), survivor('c')),
+  nodeIs('b', { ready: false }),
+  reported(60, 'c'),
+];
+const givenUp = [nameOf('b')];
+
+test('an operation of an earlier outage gives up nobody', () => {
+  expect(begins([task('this', 59, { givenUp })], ...oneAway)).toBe('this');
+  expect(begins([task('earlier', 61, { givenUp })], ...oneAway)).toBeUndefined();
+});
+
+test('an operation that waits for a member holds up no other one', () => {
+  expect(begins([task('waits', 30)], ...oneAway)).toBeUndefined();
+  expect(begins([task('waits', 30), task('gives-up', 20, { givenUp }), task('waits-too', 10)], ...oneAway)).toBe(
+    'gives-up',
+  );
+});
+
+const twoOfFive = members(lostVoter('a'), lostVoter('b'), survivor('c'), survivor('d'), lostVoter('e'));
+const chosen = task('chosen', 30, { survivor: nameOf('c') });
+
+test.each<[string, Task, Modifier, string | undefined]>([
+  ['counts if the person knew the other one', chosen, reported(40, 'c', 'd'), 'chosen'],
+  ['does not count if another one has come back since', chosen, reported(20, 'c', 'd'), undefined],
+  ['does not count if another one comes back now', chosen, reported(40, 'c'), undefined],
+  ['is not needed to compare the logs', task('longest', 30), reported(20, 'c', 'd'), 'longest'],
+])('the choice of a survivor %s', (_, asked, status, operation) => {
+  expect(begins([asked], twoOfFive, status)).toBe(operation);
+});
