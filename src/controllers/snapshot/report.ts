@@ -2,23 +2,24 @@
 import { dated, type Verdict } from '../../crd/conditions.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/etcdsnapshot.ts';
 import { bytes } from '../../values/quantity.ts';
-import { rfc3339 } from '../../values/time.ts';
+import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import type { SnapshotPlan, SnapshotProgress, Stored } from './progress.ts';
-import { isComplete, startedAt, storedAt } from './assess/state.ts';
+import { deletedAt, isBeingDeleted, isComplete, startedAt, storedAt } from './assess/state.ts';
 import { uriOf } from './assess/uri.ts';
 
 export const reportSnapshot = (o: ObservedSnapshot, { progress }: SnapshotPlan): EtcdSnapshotStatus =>
   progress === undefined ? unchanged(o) : progressStatus(o, progress);
 
 function progressStatus({ snapshot, now }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
-  const message = progress.message.slice(0, 4096);
+  const message = withLastError(snapshot, progress, now).slice(0, 4096);
   const content = contentAfter(snapshot, progress);
   const isDone = progress.kind === 'succeeded' || isComplete(snapshot);
   const verdicts = Object.entries(verdictsOf(progress, message, isDone));
   return withoutUndefined<EtcdSnapshotStatus>({
     ...content,
+    ...failedBefore(snapshot),
     ...endOf(progress, now),
     ...(progress.percent === undefined ? {} : { progressPercent: progress.percent }),
     observedGeneration: snapshot.metadata?.generation ?? 0,
@@ -27,6 +28,22 @@ function progressStatus({ snapshot, now }: ObservedSnapshot, progress: SnapshotP
     lastFailure: lastFailure(snapshot, progress),
     conditions: verdicts.map(([type, verdict]) => dated(snapshot, now, type, verdict)),
   });
+}
+
+/** While the next attempt runs, the cause of the last failure is probably still there. */
+function withLastError(snapshot: EtcdSnapshot, progress: SnapshotProgress, now: number): string {
+  const { kind, message, failure, stored } = progress;
+  const last = snapshot.status?.lastFailure;
+  if (kind !== 'inProgress' || last === undefined || (failure ?? stored) !== undefined) return message;
+  const time = milliseconds(last.time);
+  const isOfThisWork = isBeingDeleted(snapshot) ? time > deletedAt(snapshot) : time >= startedAt(snapshot, now);
+  return isOfThisWork ? `${message} Attempt ${String(last.attempt)} failed: ${last.message}` : message;
+}
+
+/** Only an edit begins a failed snapshot again, and not its deletion. */
+function failedBefore(snapshot: EtcdSnapshot): Content {
+  const { result, completionTime } = snapshot.status ?? {};
+  return result === 'Failed' && isBeingDeleted(snapshot) ? { result, completionTime } : {};
 }
 
 function endOf({ kind, stored, verified }: SnapshotProgress, now: number): Partial<EtcdSnapshotStatus> {
