@@ -72,6 +72,10 @@ export class StoreError extends Error {
 export const isRefusal = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Forbidden' || error.code === 'Invalid');
 
+/** Kubernetes creates nothing in a namespace that is being deleted. That is no fault, and nobody can correct it. */
+export const isInEndingNamespace = (error: unknown): boolean =>
+  error instanceof KubeError && error.message.includes('because it is being terminated');
+
 /** A state that should be impossible. */
 export class Bug extends Error {
   override readonly name = 'Bug';

@@ -1,4 +1,5 @@
 // The loop of every controller: watches fill a queue, and the queue makes passes, one at a time for each object.
+import { isInEndingNamespace } from '../errors.ts';
 import type { BackOff } from '../kube/backoff.ts';
 import { monotonicClock } from '../kube/clock.ts';
 import { Watcher, type Change, type Watched } from '../kube/watcher.ts';
@@ -66,6 +67,9 @@ const stuckAfterMs = 120_000;
 /** Time between two checks of a namespace in which another operator works. */
 const elsewhereMs = 15_000;
 
+/** After a refusal in a namespace that is being deleted. Kubernetes mostly deletes the object before. */
+const endingMs = 5_000;
+
 /** Another process can have the Lease of the namespace. */
 async function isOurs(
   worksIn: ControllerOptions['worksIn'],
@@ -87,8 +91,11 @@ export function startLoop({ kube, worksIn, events, log, metrics }: ControllerOpt
   const queue: Queue = new Queue({
     clock: monotonicClock,
     async run(key) {
-      if (await isOurs(worksIn, key, onRefused)) return pass(key);
-      queue.later(key, elsewhereMs);
+      if (!(await isOurs(worksIn, key, onRefused))) return queue.later(key, elsewhereMs);
+      await pass(key).catch((error: unknown) => {
+        if (!isInEndingNamespace(error)) throw error;
+        queue.later(key, endingMs);
+      });
     },
     ...(workers === undefined ? {} : { workers }),
     ...(backOff === undefined ? {} : { backOff: () => backOff }),

@@ -1,6 +1,6 @@
 // Which installation of the operator works in a namespace: the one that holds the Lease there. Two installations can watch the same namespace,
 // but only one of them works. All replicas of an installation are the same holder, because only their leader asks.
-import { KubeError } from '../errors.ts';
+import { isInEndingNamespace, KubeError } from '../errors.ts';
 import { pause, type Clock } from './clock.ts';
 import { HeldLease } from './held-lease.ts';
 import type { Kube } from './kube.ts';
@@ -147,7 +147,7 @@ function idleWords(where: string, holder: string): string {
 function unlessEnding(now: number) {
   return (error: unknown): number => {
     if (!(error instanceof KubeError)) throw error;
-    const isEnding = error.code === 'NotFound' || error.message.includes('because it is being terminated');
+    const isEnding = error.code === 'NotFound' || isInEndingNamespace(error);
     if (!isEnding) throw error;
     return now;
   };

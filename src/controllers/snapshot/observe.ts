@@ -4,7 +4,7 @@ import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
 import { annotations, inQuorumGate, labels } from '../../crd/labels.ts';
 import { KubeError } from '../../errors.ts';
-import { orAbsent, orUnknown } from '../../kube/absent.ts';
+import { isNamespaceEnding, orAbsent, orUnknown } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { condition, definitions, namespaces, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -13,7 +13,7 @@ import type { PassSources } from '../passes.ts';
 import { agentSeen } from './assess/agent-seen.ts';
 import { programOf, type AgentSource } from '../agent-program.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
-import { isNewest, deletesData, isOver } from './assess/state.ts';
+import { deletesData, isBeingDeleted, isNewest, isOver } from './assess/state.ts';
 
 export interface SnapshotSources extends PassSources {
   readonly agents: AgentSource;
@@ -29,6 +29,9 @@ export async function observeSnapshot(
   if (snapshot === undefined) return undefined;
   const agents = await agentsOf(kube, snapshot);
   if (isOver(snapshot)) return { now: now(), snapshot, agents, members: [] };
+  // A running agent goes on: its snapshot is possibly the last one of this cluster.
+  if (agents.length === 0 && !isBeingDeleted(snapshot) && (await isNamespaceEnding(kube, at.namespace)))
+    return { now: now(), snapshot, agents, members: [], isNamespaceEnding: true };
   const cluster = await orAbsent(kube.get(etcdClusters, { ...at, name: snapshot.spec.clusterName }));
   const members = cluster === undefined ? [] : await membersOf(kube, cluster);
   const program = await programOf(kube, sources.agents);

@@ -16,6 +16,8 @@ export interface ObservedSnapshot {
   readonly members: readonly MemberSeen[];
   /** How to run an agent. Absent if the operator does not know its own image. */
   readonly program?: Program;
+  /** Kubernetes accepts no new Pod there. */
+  readonly isNamespaceEnding?: true;
   /** Why the data stays in the store when the EtcdSnapshot is deleted. Absent: nothing speaks against the deletion policy. */
   readonly keeps?: Keeps;
 }

@@ -1,5 +1,6 @@
 // The plan for a snapshot: taking it, deleting its data, or clearing up. Pure.
-import { remove } from './rules/attempt.ts';
+import { reasons } from '../../crd/reasons.ts';
+import { remove, waiting } from './rules/attempt.ts';
 import { deletion } from './rules/deletion.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import type { SnapshotPlan } from './progress.ts';
@@ -7,6 +8,7 @@ import { hasFinalizer, isBeingDeleted, isOver } from './assess/state.ts';
 import { taking } from './rules/taking.ts';
 
 export function planSnapshot(o: ObservedSnapshot): SnapshotPlan {
+  if (o.isNamespaceEnding === true) return waiting('NamespaceDeleting', reasons.NamespaceDeleting.meaning);
   if (!isOver(o.snapshot)) return isBeingDeleted(o.snapshot) ? deletion(o) : taking(o);
   const present = o.snapshot.spec.deletionPolicy === 'Delete';
   const needsFinalizer = !isBeingDeleted(o.snapshot) && present !== hasFinalizer(o.snapshot);

@@ -74,6 +74,10 @@ export const waitingReasons = {
     'Look at the Pod of the member. `untilTime` says when the operator replaces the member.',
   ),
   Deleting: waiting('The cluster is being deleted.'),
+  NamespaceDeleting: waiting(
+    'The namespace is being deleted, so the operator creates nothing there.',
+    'Usually nothing. If this lasts, the conditions of the namespace say what Kubernetes waits for.',
+  ),
   WaitingForReplacement: waiting(
     'The operator prepares a replacement before it removes a member.',
     'Nothing. If this lasts, `status.members` says what the new member lacks.',

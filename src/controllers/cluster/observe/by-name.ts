@@ -5,7 +5,7 @@ import { etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
 import { labels, protectionPolicy } from '../../../crd/labels.ts';
 import type { Restore } from '../../../crd/restore.ts';
 import { KubeError } from '../../../errors.ts';
-import { orAbsent, orUnknown } from '../../../kube/absent.ts';
+import { isNamespaceEnding, orAbsent, orUnknown } from '../../../kube/absent.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
 import {
   admissionPolicies,
@@ -99,6 +99,16 @@ export async function observeVersionSnapshot(
   const name = status?.rollout?.snapshot;
   const found = name === undefined ? undefined : await optional(kube, etcdSnapshots, { namespace, name });
   return found === undefined || found === 'gone' ? {} : { versionSnapshot: versionSnapshotOf(found) };
+}
+
+/** Kubernetes deletes the EtcdCluster last, if Pods take their time. Until then, it refuses each new object. */
+export async function observeNamespace(
+  kube: Kube,
+  { metadata, status }: EtcdCluster,
+  wasRefused: boolean,
+): Promise<Pick<Observed, 'isNamespaceEnding'>> {
+  const isInDoubt = wasRefused || status?.plan?.reason === 'NamespaceDeleting';
+  return isInDoubt && (await isNamespaceEnding(kube, metadata?.namespace ?? '')) ? { isNamespaceEnding: true } : {};
 }
 
 /** Throws a KubeError if the operator is not allowed to read an object: otherwise it would take the object for lost. */

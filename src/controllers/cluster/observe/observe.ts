@@ -19,7 +19,7 @@ import type { Member } from '../observed/member.ts';
 import type { EarlierObservation, Observed } from '../observed/observed.ts';
 import { restartAsked } from '../observed/operation.ts';
 import { restoreAsked } from '../observed/restore.ts';
-import { find, observeAround, observeRestore, observeVersionSnapshot, readLogs } from './by-name.ts';
+import { find, observeAround, observeNamespace, observeRestore, observeVersionSnapshot, readLogs } from './by-name.ts';
 import { compareCompaction, compareData } from './comparison.ts';
 import { observeAuth, observeEtcd, withEmptyLogs, withMetrics, type EtcdReads } from './etcd.ts';
 import { foreignMembers, isOf, joinMembers, joinSuccessor, retainedObjects, takenNames } from './join.ts';
@@ -101,11 +101,12 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
   const { kube, etcd, settings, agents, now } = sources;
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
   const asked = membersToAsk(cluster, labelled, now());
-  const [around, first, saved, restore] = await Promise.all([
+  const [around, first, saved, restore, ending] = await Promise.all([
     remembered.reads ?? observeAround(kube, aroundToRead(cluster, labelled, remembered.scheduled)),
     observeEtcd(etcd, asked),
     observeVersionSnapshot(kube, labelled.cluster),
     observeRestore(kube, agents, labelled.cluster),
+    observeNamespace(kube, labelled.cluster, remembered.refused !== undefined),
   ]);
   remembered.outdated.throwIfAborted();
   const reads: KubeReads = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
@@ -133,6 +134,7 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
     ...observedOf(cluster, whole, answers, remembered),
     ...fresh(cluster, sources),
     ...saved,
+    ...ending,
     ...(auth && { auth }),
     ...(restore && { restore }),
     now: now(),

@@ -45,6 +45,8 @@ export interface Observed {
   readonly classes?: Readonly<Record<string, ClassFacts>>;
   /** Whether an admission policy refuses to delete the cluster. Absent where the spec does not ask for it. `unknown`: the operator is not allowed to read policies. */
   readonly protection?: 'enforced' | 'absent' | 'unknown';
+  /** The namespace is being deleted. The operator reads that only after Kubernetes has refused a step. */
+  readonly isNamespaceEnding?: true;
   /** The EtcdSnapshotSchedules of the cluster, by name. Absent if there are none. */
   readonly schedules?: readonly ScheduleFacts[];
   /** The snapshot from before a change of the version. Absent if there is none, or the operator is not allowed to read it. */

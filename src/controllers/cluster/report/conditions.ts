@@ -115,7 +115,7 @@ const unborn: Verdict = {
 };
 
 /** The members of a deleted cluster end one after another, so lost quorum is no alarm. */
-const isEnding = (o: Observed): boolean => isBeingDeleted(o) && !o.membership.known;
+const isEnding = (o: Observed): boolean => (isBeingDeleted(o) || o.isNamespaceEnding === true) && !o.membership.known;
 const ending: Verdict = { status: 'False', reason: 'Deleting', message: 'The cluster is being deleted.' };
 
 function upToDate(o: Observed, plan: Plan): Verdict {

@@ -22,7 +22,7 @@ export const phaseOf = (o: Observed, plan: Plan, failure?: Failure): Phase =>
   phases.find((phase) => applies[phase](o, plan, failure)) ?? 'Healthy';
 
 const applies: Readonly<Record<Phase, (o: Observed, plan: Plan, failure?: Failure) => boolean>> = {
-  Deleting: isBeingDeleted,
+  Deleting: (o) => isBeingDeleted(o) || o.isNamespaceEnding === true,
   Paused: isPaused,
   Hibernated: (o, { kind }) => isHibernated(o) && kind !== 'stalled',
   ActionNeeded: (o, plan, failure) =>

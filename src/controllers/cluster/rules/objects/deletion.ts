@@ -18,11 +18,21 @@ export const deletion: Rule = {
   does: 'Deletes the PVCs of a deleted cluster where `storage.retention.whenDeleted` is Delete, then removes the finalizer.',
   avoids: 'Data is deleted that was to be kept, or Pods are created again in a cluster that is being deleted.',
   decide(o) {
-    if (!isBeingDeleted(o)) return undefined;
+    if (!isBeingDeleted(o)) return o.isNamespaceEnding && waitForNamespace(o);
     if (!hasFinalizer(o)) return waitForKubernetes(o);
     return (deletesPVCs(o) && !isOrphaned(o) ? deleteClaims(o) : undefined) ?? removeFinalizer(o);
   },
 };
+
+const waitForNamespace = (o: Observed): Verdict =>
+  wait(
+    'NamespaceDeleting',
+    `Namespace ${clusterName(o).namespace} is being deleted, so the operator creates no Pods.`,
+    {
+      next: 'Kubernetes deletes this cluster and its PVCs with the namespace.',
+      lacks: 'everything',
+    },
+  );
 
 /**
  * Deleted with cascade=orphan: members and data stay. Kubernetes marks such a deletion with a finalizer of its own, and removes that
