@@ -8,3 +8,10 @@ export const milliseconds = (time: string): number => Date.parse(time);
 
 /** The API server gives whole seconds. An object of the same second was possibly created before `askedAt`, so it counts as older. */
 export const isMadeSince = (createdAt: number, askedAt: number): boolean => createdAt > askedAt;
+
+/** GitOps tools and backup tools create objects in any order. For this long, an object that another one names is probably still to come. */
+export const togetherMs = 300_000;
+
+/** False if the time is unknown. */
+export const isJustCreated = (creationTimestamp: string | undefined, now: number): boolean =>
+  now - milliseconds(creationTimestamp ?? '') < togetherMs;

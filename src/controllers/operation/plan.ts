@@ -6,7 +6,7 @@ import { natureOf } from '../../crd/reasons.ts';
 import { restoreReasons } from '../../crd/reasons/restore.ts';
 import { snapshotReasons } from '../../crd/reasons/snapshot.ts';
 import { durationMs } from '../../values/duration.ts';
-import { milliseconds, isMadeSince } from '../../values/time.ts';
+import { isJustCreated, isMadeSince, milliseconds } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, refused, waiting, withPlan, type OperationProgress } from './progress.ts';
 import { recoverQuorumProgress } from './recovery.ts';
@@ -121,17 +121,20 @@ function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
   if (members.some(({ name, leader }) => name === member && leader === true))
     return { kind: 'succeeded', reason: 'Succeeded', message: `${member} is the leader.` };
   const obstacle = whyNotBegun(o, cluster);
-  if (obstacle?.kind === 'refused') return obstacle;
-  const { metadata, status } = o.operation;
-  const since = obstacle === undefined ? status?.startTime : metadata?.creationTimestamp;
-  return refusedInTime(o.now - milliseconds(since ?? ''), member) ?? obstacle ?? withPlan(cluster, 'MovingLeader', `${member} is not the leader yet.`);
+  const progress = obstacle ?? withPlan(cluster, 'MovingLeader', `${member} is not the leader yet.`);
+  return isTooLate(o, progress)
+    ? refused(
+        'NotMoved',
+        `${member} could not take over within a minute: a member was not healthy, or the cluster was paused`,
+      )
+    : progress;
 }
 
 /** A transfer takes milliseconds. It must not come as a surprise hours later. */
-const refusedInTime = (waitedMs: number, member: string): OperationProgress | undefined =>
-  waitedMs >= longestMoveMs
-    ? refused('NotMoved', `${member} could not take over within a minute: a member was not healthy, or the cluster was paused`)
-    : undefined;
+function isTooLate({ now, operation: { metadata, status } }: ObservedOperation, { kind }: OperationProgress): boolean {
+  const since = kind === 'waiting' ? metadata?.creationTimestamp : status?.startTime;
+  return now - milliseconds(since ?? '') >= longestMoveMs;
+}
 
 const longestMoveMs = 60_000;
 
@@ -201,7 +204,7 @@ function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
   const { recoveries = [] } = cluster.status ?? {};
   const done = recoveries.find((each) => each.clusterID === spec.clusterID && each.operation === metadata?.name);
   if (done === undefined)
-    return whyNoRestore(o, cluster) ?? behindOtherRestore(cluster, metadata?.name) ?? restorePrepared(cluster);
+    return whyNoRestore(o, cluster) ?? behindOtherRestore(cluster, metadata?.name) ?? restorePrepared(o, cluster);
   return (
     replacedData(cluster, 'the data of the snapshot', done) ??
     withPlan(cluster, 'ReplacingData', 'The data of the snapshot replaces the old data.')
@@ -223,15 +226,19 @@ function behindOtherRestore({ status }: EtcdCluster, name = ''): OperationProgre
 }
 
 /** Without the other troubles of the cluster: they are often why somebody restores a snapshot. */
-function restorePrepared({ spec, status }: EtcdCluster): OperationProgress {
+function restorePrepared(o: ObservedOperation, { spec, status }: EtcdCluster): OperationProgress {
   const kept = 'The old members stay until the data of the snapshot is complete.';
   if (spec.size === 0) return inProgress('ClusterHibernated', `${kept} The restore begins when you set spec.size.`);
   const { plan } = status ?? {};
   const own = [plan, ...(plan?.also ?? [])].find((each) => each !== undefined && isOfRestore(each.reason));
   if (own === undefined) return inProgress('RestoringSnapshot', kept);
   const message = [kept, own.message, own.action].filter((text) => text !== undefined).join(' ');
-  return { kind: natureOf(own.reason) === 'person' ? 'stalled' : 'inProgress', reason: own.reason, message };
+  return { kind: needsPerson(o, own.reason) ? 'stalled' : 'inProgress', reason: own.reason, message };
 }
+
+/** An EtcdSnapshot can be created a moment after the operation. */
+const needsPerson = ({ operation: { metadata }, now }: ObservedOperation, reason: string): boolean =>
+  natureOf(reason) === 'person' && !(reason === 'SnapshotNotFound' && isJustCreated(metadata?.creationTimestamp, now));
 
 const isOfRestore = (reason: string): boolean =>
   reason === 'Paused' || reason in restoreReasons || reason in snapshotReasons;

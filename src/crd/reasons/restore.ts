@@ -1,7 +1,7 @@
 // Reasons while a new cluster gets the data of a snapshot.
 import { row } from './reason.ts';
 
-const [work, person] = [row('work'), row('person')];
+const [work, waiting, person] = [row('work'), row('waiting'), row('person')];
 
 export const restoreReasons = {
   RestoringSnapshot: work('The operator restores a snapshot to the volume of the first member.'),
@@ -10,6 +10,10 @@ export const restoreReasons = {
   ),
   RecoveringQuorum: work(
     'Quorum was lost. The cluster continues with the data that is left, as a new etcd cluster. Clients wait until its first member runs.',
+  ),
+  WaitingForSource: waiting(
+    'The snapshot to restore is not complete yet.',
+    'Nothing: the restore begins when the snapshot is complete. The status of the EtcdSnapshot has its progress.',
   ),
   DataDamaged: person(
     'The data of the member that is left is damaged.',
@@ -21,7 +25,7 @@ export const restoreReasons = {
   ),
   SnapshotNotFound: person(
     'The snapshot to restore does not exist, or is not complete.',
-    'Correct `bootstrap.restore`. Without the EtcdSnapshot, name the data in the store: set `source` to Location.',
+    'In the first 5 minutes nothing, if the EtcdSnapshot is still to be created. Otherwise correct `bootstrap.restore`. Without the EtcdSnapshot, name the data in the store: set `source` to Location.',
   ),
   SnapshotUnclear: person(
     'The newest snapshot has fewer revisions than an older one. Probably the lost cluster was created again, but empty.',

@@ -51,3 +51,13 @@ test('a failed snapshot stays Failed while it is being deleted', async () => {
   const { conditions = [], ...rest } = (await status()) ?? {};
   expect([conditions[0]?.reason, rest]).toMatchObject(['DeletingSnapshot', { result: 'Failed', completionTime }]);
 });
+
+test('a snapshot without its cluster is Stalled only when the cluster does not follow', async () => {
+  await ground.create({ clusterName: 'later' }, 'early');
+  const stalled = async () =>
+    (await ground.snapshot('early'))?.status?.conditions?.find(({ type }) => type === 'Stalled');
+  await passes(1);
+  expect(await stalled()).toMatchObject({ status: 'False' });
+  await passes(1, 300_000);
+  expect(await stalled()).toMatchObject({ status: 'True', reason: 'ClusterNotFound' });
+});

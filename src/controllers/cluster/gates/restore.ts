@@ -4,7 +4,9 @@ import { annotations } from '../../../crd/labels.ts';
 import { natureOf, type Reason } from '../../../crd/reasons.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Pod } from '../../../kube/objects.ts';
-import { clusterName } from '../assess/identity.ts';
+import { withFullStop } from '../../../values/sentence.ts';
+import { milliseconds, togetherMs } from '../../../values/time.ts';
+import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { survivorOf } from '../assess/survivor.ts';
 import { hasCertificates } from '../assess/tls.ts';
 import { specForMember } from '../assess/volumes.ts';
@@ -12,7 +14,7 @@ import { desiredRestorePod, type RestorePodInput } from '../desired/restore-pod.
 import type { Latch } from '../observed/latch.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
-import type { RestorePodFacts, RestoreSource } from '../observed/restore.ts';
+import type { Awaited, RestorePodFacts, RestoreSource } from '../observed/restore.ts';
 import { latchStep } from '../steps/claim.ts';
 import type { Bootstrap } from '../steps/cluster.ts';
 import { deleteRestorePod } from '../steps/other-pods.ts';
@@ -128,23 +130,50 @@ function cannotRestore({ impact, lacks }: Purpose, reason: Reason, why: string, 
 }
 
 /** Why the operator cannot begin. */
-export function whatIsMissing({ restore: source = {} }: Observed, purpose: Purpose): Held | undefined {
-  if (source.location === undefined && !isRecovery(purpose)) return noSnapshot(purpose, source);
+export function whatIsMissing(o: Observed, purpose: Purpose): Held | undefined {
+  const { restore: source = {} } = o;
+  if (source.location === undefined && !isRecovery(purpose)) return noSnapshot(o, purpose, source);
   return source.program === undefined ? unknownImage(purpose.impact, purpose.lacks) : undefined;
 }
 
-function noSnapshot(purpose: Purpose, { unclear }: RestoreSource): Held {
-  const { snapshotName, scheduleName = '' } = purpose.record.restore ?? {};
+function noSnapshot(o: Observed, purpose: Purpose, { unclear, awaited }: RestoreSource): Held {
   if (unclear !== undefined)
     return cannotRestore(purpose, 'SnapshotUnclear', unclear, {
       action: `${purpose.correct} There, set \`source\` to Snapshot, and \`snapshotName\` to the one that you want.`,
     });
+  return awaited === undefined ? notThere(o, purpose) : notComplete(o, purpose, awaited);
+}
+
+const withoutObject = ({ correct }: Purpose): string =>
+  `${correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
+
+/** Only time tells a wrong name from an object that is still to be created. */
+function notThere(o: Observed, purpose: Purpose): Held {
+  const { snapshotName, scheduleName = '' } = purpose.record.restore ?? {};
   const missing =
     snapshotName === undefined
       ? `EtcdSnapshotSchedule ${scheduleName} has no good snapshot`
-      : `EtcdSnapshot ${snapshotName} does not exist or is not complete`;
-  const action = `${purpose.correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
-  return cannotRestore(purpose, 'SnapshotNotFound', missing, { action });
+      : `the operator finds no EtcdSnapshot ${snapshotName}`;
+  const until = (o.restoreAsked?.createdAt ?? milliseconds(o.cluster.metadata?.creationTimestamp ?? '')) + togetherMs;
+  const next = 'The restore begins by itself when the snapshot exists and is complete.';
+  return o.now < until
+    ? wait('SnapshotNotFound', `${purpose.impact}: ${missing} yet.`, { next, until, lacks: purpose.lacks })
+    : cannotRestore(purpose, 'SnapshotNotFound', missing, { next, action: withoutObject(purpose) });
+}
+
+function notComplete(o: Observed, purpose: Purpose, { object, clusterName: saved, trouble }: Awaited): Held {
+  if (saved === clusterName(o).name && latchedClusterID(o) === undefined)
+    return cannotRestore(purpose, 'RestoreFailed', `${object} waits for this very cluster`, {
+      action: withoutObject(purpose),
+    });
+  const next = 'The restore begins by itself when the snapshot is complete.';
+  const why = `${object} is not complete`;
+  if (trouble === undefined) return cannotRestore(purpose, 'WaitingForSource', `${why} yet`, { next });
+  const message = `${purpose.impact}: ${why}. ${withFullStop(trouble.words)}`;
+  const details = { next, lacks: purpose.lacks };
+  return trouble.needsPerson
+    ? stalled('RestoreFailed', message, { ...details, action: `Fix the cause: see ${object}. ${purpose.correct}` })
+    : wait('WaitingForSource', message, details);
 }
 
 /** The agents run in the image of the operator. */

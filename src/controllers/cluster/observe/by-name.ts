@@ -28,7 +28,14 @@ import { classFacts, type ClassFacts, type VolumeFound } from '../observed/claim
 import type { Logs, LogsOfPod } from '../observed/image-pod.ts';
 import { nodeFacts, type NeededOfNode, type NodeFacts } from '../observed/node.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isOld, lastResort, locationOf, newestGood, type RestoreSource } from '../observed/restore.ts';
+import {
+  isOld,
+  lastResort,
+  sourceOfSchedule,
+  sourceOfSnapshot,
+  type RestoreSource,
+  type Source,
+} from '../observed/restore.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
 
 export interface Around {
@@ -232,16 +239,13 @@ function restoreIn(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Re
 const hasPossiblyStarted = (status: EtcdCluster['status']): boolean =>
   status?.clusterID !== undefined || status?.bootstrap?.startTime !== undefined;
 
-async function findSource(
-  kube: Kube,
-  namespace: string,
-  { snapshotName, scheduleName }: Restore,
-): Promise<Pick<RestoreSource, 'location' | 'unclear'>> {
-  if (snapshotName !== undefined) {
-    const found = await orUnknown(kube.get(etcdSnapshots, { namespace, name: snapshotName }));
-    return withoutUndefined({ location: locationOf(found) });
-  }
-  const ofSchedule = { [labels.schedule]: scheduleName ?? '' };
-  const found = await orUnknown(kube.list(etcdSnapshots, { namespace, labels: ofSchedule }));
-  return newestGood(found?.items ?? []);
+async function findSource(kube: Kube, namespace: string, { snapshotName, scheduleName }: Restore): Promise<Source> {
+  if (snapshotName !== undefined)
+    return sourceOfSnapshot(await orUnknown(kube.get(etcdSnapshots, { namespace, name: snapshotName })));
+  const name = scheduleName ?? '';
+  const [found, schedule] = await Promise.all([
+    orUnknown(kube.list(etcdSnapshots, { namespace, labels: { [labels.schedule]: name } })),
+    orUnknown(kube.get(etcdSnapshotSchedules, { namespace, name })),
+  ]);
+  return sourceOfSchedule(found?.items ?? [], schedule);
 }

@@ -3,6 +3,7 @@ import type { Answer, FailureReason, LastEntry } from '../../../agent/task.ts';
 import { isCorrupt, withMoreHistory } from '../../../agent/wanted.ts';
 import type { EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
 import { annotations } from '../../../crd/labels.ts';
 import type { Restore } from '../../../crd/restore.ts';
 import { condition, type Pod } from '../../../kube/objects.ts';
@@ -13,6 +14,7 @@ import type { Program } from '../../agent-container.ts';
 import { readingStep, restoreSteps, type SnapshotLocation } from '../desired/restore-pod.ts';
 import { stateOf, troubleOfOnce } from './container.ts';
 import type { Task } from './operation.ts';
+import { troubleOf, type Trouble } from './snapshots.ts';
 
 /** What the operator needs to create the Pod. Only until the first member starts. */
 export interface RestoreSource {
@@ -20,6 +22,8 @@ export interface RestoreSource {
   readonly program?: Program;
   /** Absent if the EtcdSnapshot does not exist or is not complete, and after a loss of quorum. */
   readonly location?: SnapshotLocation;
+  /** What exists instead of a location. */
+  readonly awaited?: Awaited;
   /** Why the operator does not choose a snapshot of the schedule by itself. */
   readonly unclear?: string;
   /** The best snapshot if no member has data. Absent until the operator has read all snapshots, and if Kubernetes refuses that. */
@@ -28,25 +32,68 @@ export interface RestoreSource {
   readonly isLastResortOld?: true;
 }
 
+/** An EtcdSnapshot that is not complete, or a schedule before its first snapshot. */
+export interface Awaited {
+  /** In words. */
+  readonly object: string;
+  /** The cluster that has to give the data. Absent if the store has the data already. */
+  readonly clusterName?: string;
+  readonly trouble?: Trouble;
+}
+
 /** The restore in place that an EtcdOperation asks for. */
 export interface RestoreAsked {
   /** Name of the EtcdOperation. */
   readonly operation: string;
   readonly restore: Restore;
+  /** Of the EtcdOperation, in milliseconds since the epoch. */
+  readonly createdAt?: number;
 }
 
 /** The oldest open operation for this very etcd cluster. Undefined if there is none. */
 export function restoreAsked(tasks: readonly Task[], clusterID: string | undefined): RestoreAsked | undefined {
   const first = tasks.find(({ spec }) => spec.type === 'Restore' && spec.clusterID === clusterID);
   const { restore } = first?.spec ?? {};
-  return first === undefined || restore === undefined ? undefined : { operation: first.operation, restore };
+  return first === undefined || restore === undefined
+    ? undefined
+    : { operation: first.operation, restore, createdAt: first.createdAt };
 }
 
-export const locationOf = (snapshot: EtcdSnapshot | undefined): SnapshotLocation | undefined =>
-  snapshot?.status?.result === 'Succeeded' ? snapshot.status.location : undefined;
+export type Source = Pick<RestoreSource, 'location' | 'awaited' | 'unclear'>;
+
+export function sourceOfSnapshot(snapshot: EtcdSnapshot | undefined): Source {
+  if (snapshot === undefined) return {};
+  const { result, location } = snapshot.status ?? {};
+  return result === 'Succeeded' ? withoutUndefined({ location }) : { awaited: awaitedOf(snapshot) };
+}
+
+function awaitedOf({ metadata, spec, status = { observedGeneration: -1 } }: EtcdSnapshot): Awaited {
+  const trouble = status.result === 'Failed' ? { words: status.message ?? '', needsPerson: true } : troubleOf(status);
+  return withoutUndefined({ object: `EtcdSnapshot ${metadata?.name ?? ''}`, clusterName: spec.clusterName, trouble });
+}
+
+/** `snapshots`: those of the schedule, which possibly does not exist. */
+export function sourceOfSchedule(
+  snapshots: readonly EtcdSnapshot[],
+  schedule: EtcdSnapshotSchedule | undefined,
+): Source {
+  const open = snapshots.filter(
+    ({ metadata, status }) => (status?.result ?? metadata?.deletionTimestamp) === undefined,
+  );
+  const best = newestGood(snapshots);
+  if ((best.location ?? best.unclear) !== undefined) return best;
+  const [running] = open;
+  return running === undefined ? nextRunOf(schedule) : { awaited: awaitedOf(running) };
+}
+
+function nextRunOf(schedule: EtcdSnapshotSchedule | undefined): Source {
+  const isScheduled = schedule?.status?.conditions?.some(({ reason }) => reason === 'Scheduled') === true;
+  const object = `the first snapshot of EtcdSnapshotSchedule ${schedule?.metadata?.name ?? ''}`;
+  return isScheduled ? { awaited: { object, clusterName: schedule.spec.clusterName } } : {};
+}
 
 /** The newest good one of a schedule. */
-export function newestGood(snapshots: readonly EtcdSnapshot[]): Pick<RestoreSource, 'location' | 'unclear'> {
+export function newestGood(snapshots: readonly EtcdSnapshot[]): Source {
   const good = goodOnes(snapshots).map(({ metadata: { name = '' } = {}, status = {} }) => {
     const { clusterID = '', revision = '0', location } = status;
     return { name, clusterID, revision, location };

@@ -36,7 +36,12 @@ export interface VersionSnapshot {
   /** When the snapshot was complete; milliseconds since the epoch. */
   readonly completedAt?: number;
   /** Why the snapshot is not complete yet. Absent while the first attempt runs. */
-  readonly trouble?: { readonly words: string; readonly needsPerson: boolean };
+  readonly trouble?: Trouble;
+}
+
+export interface Trouble {
+  readonly words: string;
+  readonly needsPerson: boolean;
 }
 
 export const versionSnapshotOf = ({
@@ -56,8 +61,10 @@ function progressOf(status: EtcdSnapshotStatus): Omit<VersionSnapshot, 'name'> {
 }
 
 /** The last failure counts also while the next attempt runs: the cause is probably still there. */
-function troubleOf({ lastFailure, conditions = [], message = '' }: EtcdSnapshotStatus): VersionSnapshot['trouble'] {
-  const ready = conditions.find(({ type }) => type === 'Ready');
-  const { reason, message: words } = lastFailure ?? { reason: ready?.reason ?? 'TakingSnapshot', message };
-  return natureOf(reason) === 'work' ? undefined : { words, needsPerson: natureOf(reason) === 'person' };
+export function troubleOf({ lastFailure, conditions = [], message = '' }: EtcdSnapshotStatus): Trouble | undefined {
+  const reason = conditions.find(({ type }) => type === 'Ready')?.reason ?? 'TakingSnapshot';
+  const isStalled = conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');
+  // Another obstacle has come since the last failure.
+  if (natureOf(reason) !== 'work' && reason !== lastFailure?.reason) return { words: message, needsPerson: isStalled };
+  return lastFailure && { words: lastFailure.message, needsPerson: natureOf(lastFailure.reason) === 'person' };
 }

@@ -8,7 +8,7 @@ import { reasons } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { durationMs } from '../../../values/duration.ts';
 import { same } from '../../../values/same.ts';
-import { rfc3339 } from '../../../values/time.ts';
+import { isJustCreated, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { agentPod } from '../desired/agent-pod.ts';
 import { attempt, remove, waiting, working, type Work } from './attempt.ts';
@@ -41,16 +41,22 @@ interface Asked {
 
 function next(o: ObservedSnapshot): SnapshotPlan {
   const { snapshot, cluster } = o;
-  if (cluster === undefined) {
-    const { metadata: { namespace = '' } = {}, spec } = snapshot;
-    return waiting('ClusterNotFound', `Namespace ${namespace} has no EtcdCluster ${spec.clusterName}.`);
-  }
+  if (cluster === undefined) return withoutCluster(o);
   const location = storedAt(snapshot);
   // An edit has added the encryption after the data was stored.
   const isTooOpen = recipientsFor(o, cluster).length > 0 && snapshot.status?.uri?.endsWith(encryptedEnding) !== true;
   return location === undefined || isTooOpen || isOfOther(snapshot, location)
     ? take(o, cluster)
     : verifying(o, cluster, location);
+}
+
+/** The cluster can be created a moment after its snapshot. `Stalled` would end the wait of a GitOps tool. */
+export function withoutCluster({ snapshot: { metadata, spec }, now }: ObservedSnapshot): SnapshotPlan {
+  const reason = 'ClusterNotFound';
+  const missing = `Namespace ${metadata?.namespace ?? ''} has no EtcdCluster ${spec.clusterName}`;
+  const plan = waiting(reason, `${missing}.`);
+  const progress = { kind: 'inProgress', reason, message: `${missing} yet.` } as const;
+  return isJustCreated(metadata?.creationTimestamp, now) ? { ...plan, progress } : plan;
 }
 
 /** An edit has changed the cluster after the data was stored. */

@@ -59,12 +59,13 @@ const isReplacing = (o: Observed): boolean =>
 function begin(o: Observed): Verdict | undefined {
   const asked = askedFor(o);
   if (asked === undefined || isHibernated(o) || o.cluster.spec.storage.medium === 'Memory') return undefined;
-  const { restore, ...by } = asked;
+  const { restore, operation } = asked;
+  const by = operation === undefined ? {} : { operation };
   const bootstrap = { token: o.freshToken, ...restoredMemberOf(o, restore), members: [...freshNames(o, 1)] };
   const message =
-    by.operation === undefined
+    operation === undefined
       ? 'No member has data. The operator restores the last snapshot, as recovery.quorumLoss says.'
-      : `EtcdOperation ${by.operation} asks for a restore. The members serve until the new data is complete.`;
+      : `EtcdOperation ${operation} asks for a restore. The members serve until the new data is complete.`;
   return act('RestoringSnapshot', message, [{ kind: 'RecordRestore', restore: { ...by, bootstrap } }]);
 }
 
