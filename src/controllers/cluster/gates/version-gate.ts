@@ -8,6 +8,7 @@
 // - No empty member can join while a downgrade is enabled.
 // Why the operator writes entries that delete nothing: docs/decisions/0008-changes-of-version.md
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import { etcdSnapshots, group } from '../../../crd/kinds.ts';
 import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
 import { isMinorAbove, olderFirst } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
@@ -33,6 +34,7 @@ import type { VersionSnapshot } from '../observed/snapshots.ts';
 import { latchStep } from '../steps/claim.ts';
 import type { Step } from '../steps/step.ts';
 import { snapshotCountOf } from '../steps/ticket.ts';
+import { kubectl } from './commands.ts';
 import { imageGate } from './images.ts';
 import { act, actIfAny, stalled, wait, type Verdict } from './rule.ts';
 
@@ -198,7 +200,7 @@ export const snapshotGate: (o: Observed) => Verdict | undefined = oncePerObject(
   if (path === undefined || !isWanted(o) || hasBegun(o)) return undefined;
   const { versionSnapshot: last } = o;
   if (last === undefined || isTooOld(o, last)) return create(o, path);
-  return last.state === 'complete' ? undefined : waitForSnapshot(path, last);
+  return last.state === 'complete' ? undefined : waitForSnapshot(o, path, last);
 });
 
 function isWanted({ cluster: { spec } }: Observed): boolean {
@@ -226,12 +228,14 @@ function create(o: Observed, path: UpgradePath): Verdict {
   ]);
 }
 
-function waitForSnapshot({ from, path }: UpgradePath, { name, trouble }: VersionSnapshot): Verdict {
+function waitForSnapshot(o: Observed, { from, path }: UpgradePath, { name, trouble }: VersionSnapshot): Verdict {
   const next = `etcd then changes to ${path[0] ?? ''}.`;
   if (trouble === undefined)
     return wait('WaitingForBackup', `etcd stays at ${from} until EtcdSnapshot ${name} is complete.`, { next });
   const message = `etcd stays at ${from}, because its snapshot is not complete. ${withFullStop(trouble.words)}`;
-  const action = `Fix the cause: see EtcdSnapshot ${name}. To continue without a snapshot, set \`spec.rollout.snapshotBefore\` to Never.`;
+  // The status has room only for the beginning of a long cause.
+  const see = kubectl(o, `describe ${etcdSnapshots.plural}.${group} ${name}`);
+  const action = `Fix the cause: ${see} has all of it. To continue without a snapshot, set \`spec.rollout.snapshotBefore\` to Never.`;
   return trouble.needsPerson
     ? stalled('BackupFailed', message, { next, action })
     : wait('WaitingForBackup', message, { next, action });
