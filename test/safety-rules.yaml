@@ -3,11 +3,14 @@
 test/unit/agent/compare-restored.test.ts:
   - the restored data is compared by its hash
   - nothing chooses a snapshot with other data by itself
+  - a rejected snapshot is not chosen where its manifest cannot be deleted
 test/unit/agent/copy-member.test.ts:
   - all entries of the old log count as committed
 test/unit/agent/find-snapshot.test.ts:
   - the newest snapshot to restore is not one of a corrupt cluster
   - a lost cluster is not restored from an empty one with its name
+  - an older snapshot does not replace the newest one that cannot be read
+  - manifests that cannot be read do not hide that the newest snapshot is empty
 test/unit/agent/raft-log.test.ts:
   - a learner votes before it starts alone
 test/unit/agent/restore.test.ts:

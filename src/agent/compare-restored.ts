@@ -5,7 +5,8 @@ import { request, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { StoreError } from '../errors.ts';
 import type { Store } from '../stores/store.ts';
-import { Failure } from './failure.ts';
+import { Failure, refusal } from './failure.ts';
+import { readManifest, writeManifest } from './manifest.ts';
 import { rejectedName } from './names.ts';
 import { onceStarted, type Patience } from './once-started.ts';
 import type { Answer, CompareTask, Manifest } from './task.ts';
@@ -15,13 +16,13 @@ export interface CompareTools extends Patience {
 }
 
 export async function compareRestored(task: CompareTask, tools: CompareTools): Promise<Answer> {
-  const content = await text(tools.store.read(task.manifest));
-  const { hashKV }: Manifest = JSON.parse(content);
+  const manifest = await readManifest(task.manifest, tools.store);
+  const { hashKV } = manifest;
   if (hashKV === undefined) throw new Failure('SnapshotInterrupted', 'The snapshot has no hash to compare with.');
   // The first answer counts, also if it is an error.
   const answer = await onceStarted(() => askHash(task.peerURL, hashKV.revision), tools);
   if (hashIn(answer) === hashKV.hash) return { ok: true };
-  await reject(tools.store, task.manifest, content);
+  await reject(tools.store, task.manifest, manifest);
   const found = hashIn(answer) ?? answer.trim();
   const message = `At revision ${hashKV.revision}, the restored data has the hash ${found} instead of ${hashKV.hash}.`;
   throw new Failure('VerificationFailed', message);
@@ -46,13 +47,10 @@ function hashIn(answer: string): number | undefined {
 }
 
 /** The data stays for people. Another attempt has possibly written the other name already. */
-async function reject(store: Store, manifest: string, content: string): Promise<void> {
-  await store.write(rejectedName(manifest), piecesOf(content)).catch((error: unknown) => {
+async function reject(store: Store, name: string, manifest: Manifest): Promise<void> {
+  await writeManifest(rejectedName(name), manifest, store).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'Exists') throw error;
   });
-  await store.delete(manifest);
-}
-
-async function* piecesOf(content: string): AsyncGenerator<Uint8Array> {
-  yield Buffer.from(content);
+  // The other name is enough: see `manifestsIn`.
+  await store.delete(name).catch(refusal);
 }

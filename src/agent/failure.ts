@@ -12,6 +12,22 @@ export class Failure extends Error {
   }
 }
 
+/** For `catch`: an error of the store becomes a value. */
+export function storeError(error: unknown): StoreError {
+  if (error instanceof StoreError) return error;
+  throw error;
+}
+
+/** For `catch`: only a refusal of the store becomes a value. */
+export function refusal(error: unknown): StoreError {
+  if (error instanceof StoreError && error.code === 'Refused') return error;
+  throw error;
+}
+
+/** Without the last full stop. */
+export const wordsOf = (error: unknown): string =>
+  (error instanceof Error ? error.message : String(error)).replace(/[\s.]+$/, '');
+
 /** The kubelet keeps 4,096 bytes of the answer. */
 const longest = 1_000;
 
@@ -23,7 +39,7 @@ export function answerTo(error: unknown): Answer {
 /** With a whole sentence for the status. */
 function reasonAndMessage(error: unknown): readonly [FailureReason, string] {
   if (error instanceof Failure) return [error.reason, error.message];
-  const words = (error instanceof Error ? error.message : String(error)).replace(/[\s.]+$/, '');
+  const words = wordsOf(error);
   if (error instanceof StoreError) return [storeReasons[error.code], `The store cannot be used: ${words}.`];
   // Before the stream begins. Another member possibly can.
   if (error instanceof EtcdError) return ['MemberChanged', `The member cannot give a snapshot: ${words}.`];

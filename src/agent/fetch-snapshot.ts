@@ -5,8 +5,9 @@ import { Readable, pipeline } from 'node:stream';
 import { createZstdDecompress } from 'node:zlib';
 import { StoreError } from '../errors.ts';
 import { restorePaths } from '../etcd/restore.ts';
-import { Failure } from './failure.ts';
-import { findSnapshot, type Found } from './find-snapshot.ts';
+import { Failure, storeError } from './failure.ts';
+import { findSnapshot, noData, whyRefused } from './find-snapshot.ts';
+import type { Found } from './manifest.ts';
 import { dataOf } from './names.ts';
 import { noteSource, restoredBefore, withRoom } from './restored-volume.ts';
 import type { Answer, FetchTask, Manifest } from './task.ts';
@@ -34,10 +35,14 @@ async function download({ manifest, manifestName }: Found, path: string, tools: 
   const { object, database } = manifest;
   const measure = new Measure();
   using _ = reporting(tools, () => (measure.size / object.size) * 100);
-  const packed = measure.pass(readObject(dataOf(manifestName, manifest), tools));
+  const name = dataOf(manifestName, manifest);
+  const packed = measure.pass(readObject(name, tools));
   const content = unpack(packed, object, tools.identities);
   const written = writeFile(path, checked(content, database, tools.stopping), { flag: 'wx', mode: 0o600 });
-  await withRoom(written, 'the snapshot');
+  const failed = await withRoom(written, 'the snapshot').catch(storeError);
+  if (failed === undefined) return;
+  if (failed.code === 'NotFound') throw noData(name);
+  throw failed.code === 'Refused' ? await whyRefused('data', name, failed, tools.store) : failed;
 }
 
 /** Decrypts and decompresses. `identities` is a folder with the identities of age. */

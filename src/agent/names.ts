@@ -31,8 +31,21 @@ export const ownNames = (manifest: string): string | undefined =>
 /** Nothing chooses a snapshot with this name by itself. People can still restore the snapshot by this name. */
 export const rejectedName = (manifest: string): string => manifest.replace(/\.json$/, `.rejected${manifestEnding}`);
 
+/** The manifests among these names, the newest first. A store that refuses deletions has both names of a rejected one. */
+export function manifestsIn(names: readonly string[]): readonly string[] {
+  const all = new Set(names);
+  const manifests = names.filter((name) => ownNames(name) !== undefined && !all.has(rejectedName(name)));
+  return manifests.sort((a, b) => (startIn(a) < startIn(b) ? 1 : -1));
+}
+
 /** The time in the name of a manifest. */
-export const startIn = (manifest: string): string => manifest.slice(manifest.lastIndexOf('_') + 1);
+const startIn = (manifest: string): string => manifest.slice(manifest.lastIndexOf('_') + 1);
+
+/** The data of this manifest has one of these names. */
+export function dataNames(manifest: string): readonly string[] {
+  const name = manifest.replace(/(\.rejected)?\.json$/, '');
+  return ['.db', '.db.zst'].flatMap((ending) => [`${name}${ending}`, `${name}${ending}${encryptedEnding}`]);
+}
 
 /** The data is beside its manifest, also after somebody has copied both to another place. */
 export const dataOf = (manifestName: string, { object }: Manifest): string =>

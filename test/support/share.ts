@@ -21,7 +21,7 @@ export function* shareOf<T>(items: Iterable<T>): Generator<T> {
 }
 
 /** Numbers from 0 up to 1, spread well enough (mulberry32). */
-function drawing(seed: number): () => number {
+export function drawing(seed: number): () => number {
   let state = seed;
   return () => {
     state = (state + 0x6d2b79f5) | 0;

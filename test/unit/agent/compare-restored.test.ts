@@ -8,6 +8,7 @@ import { findSnapshot } from '../../../src/agent/find-snapshot.ts';
 import type { Answer, FetchTask } from '../../../src/agent/task.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
 import { destination, manifest } from '../../support/snapshots.ts';
+import { withFaults, type Faults } from '../../support/store-faults.ts';
 
 const name = 'prod/shop/first_1a2b3c4d_20260101T000000Z';
 const object = { ...manifest.object, name: `${name}.db.zst`, size: 3 };
@@ -32,9 +33,13 @@ afterEach(async () => {
   if (server.listening) await once(server.close(), 'close');
 });
 
-function compare(patienceMs = 0): Promise<Answer> {
+function compare(faults: Faults = {}): Promise<Answer> {
   const task = { kind: 'Compare', destination, manifest: `${name}.json`, peerURL } as const;
-  return compareRestored(task, { store, stopping: new AbortController().signal, patienceMs });
+  return compareRestored(task, {
+    store: withFaults(store, faults),
+    stopping: new AbortController().signal,
+    patienceMs: 0,
+  });
 }
 
 const newest: FetchTask = {
@@ -67,6 +72,12 @@ test.each(['{"hash":13}', 'mvcc: required revision is a future revision\n'])(
     });
   },
 );
+
+test('nothing chooses a snapshot with other data, also if its manifest cannot be deleted', async () => {
+  answers = () => '{"hash":13}';
+  await expect(compare({ delete: 'Refused' })).rejects.toMatchObject({ reason: 'VerificationFailed' });
+  await expect(findSnapshot(newest, store)).rejects.toMatchObject({ reason: 'SnapshotNotFound' });
+});
 
 test('etcd that does not start says nothing about the snapshot', async () => {
   await once(server.close(), 'close');

@@ -14,6 +14,7 @@ import type { Answer, FetchTask, Manifest } from '../../../src/agent/task.ts';
 import { StoreError } from '../../../src/errors.ts';
 import { databaseFile, databaseOf, piecesOf } from '../../support/databases.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
+import { withFaults, writeAndRead } from '../../support/store-faults.ts';
 
 const database = databaseFile('3.6');
 const folderInStore = 'backups/prod/etcd/';
@@ -141,6 +142,35 @@ describe('the download', () => {
   test('needs the volume', async () => {
     await add(newestName);
     expect(await download({ folder: join(volume, 'absent/restore-t') })).toMatchObject({ ok: false });
+  });
+});
+
+describe('with credentials that cannot list', () => {
+  beforeEach(async () => {
+    await add(newestName);
+    tools = { ...tools, store: withFaults(store, writeAndRead(store.objects)) };
+  });
+
+  test('a snapshot is restored by the name of its manifest', async () => {
+    expect(await download()).toMatchObject({ ok: true });
+    expect((await downloaded()).equals(database)).toBe(true);
+  });
+
+  test.each(['.json', '.db'])('the refusal of %s says that the object is possibly missing', async (ending) => {
+    store.objects.delete(`${newestName}${ending}`);
+    const message = expect.stringMatching(`does not have it.*${newestName}${ending}`);
+    expect(await download()).toMatchObject({ reason: 'StoreRefused', message });
+  });
+
+  test('data that is missing is not found, where the store says so', async () => {
+    store.objects.delete(`${newestName}.db`);
+    tools = { ...tools, store: withFaults(store, { list: 'Refused' }) };
+    expect(await download()).toMatchObject({ reason: 'SnapshotNotFound' });
+  });
+
+  test('data that was cut short is damaged', async () => {
+    store.objects.set(`${newestName}.db`, store.objects.get(`${newestName}.db`)?.subarray(0, 900) ?? Buffer.alloc(0));
+    expect(await download()).toMatchObject({ reason: 'SnapshotDamaged' });
   });
 });
 

@@ -1,0 +1,77 @@
+// Reads and writes manifests. What a store has under such a name can be anything: cut short, edited, or replaced by another file.
+import { StoreError } from '../errors.ts';
+import type { Store } from '../stores/store.ts';
+import { Failure } from './failure.ts';
+import type { Manifest } from './task.ts';
+
+export interface Found {
+  readonly manifest: Manifest;
+  readonly manifestName: string;
+}
+
+export const writeManifest = (name: string, manifest: Manifest, store: Store): Promise<void> =>
+  store.write(name, piecesOf(JSON.stringify(manifest, undefined, 2)));
+
+async function* piecesOf(text: string): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(text);
+}
+
+/** Throws a Failure if the store has no manifest of format 1 with this name. */
+export async function readManifest(name: string, store: Store): Promise<Manifest> {
+  const content = await beginningOf(store.read(name)).catch((error: unknown) => {
+    if (!(error instanceof StoreError) || error.code !== 'NotFound') throw error;
+    throw new Failure('SnapshotNotFound', `The store has no manifest ${name}.`, { cause: error });
+  });
+  const value = parsed(content);
+  if (isManifest(value)) return value;
+  throw Object(value).format > 1
+    ? new Failure('SnapshotTooNew', `A newer operator has written ${name}. Upgrade this operator first.`)
+    : new Failure('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
+}
+
+/** Undefined: the manifest is damaged or gone, so this is no snapshot. An error: this is possibly a good snapshot. */
+export async function tryManifest(name: string, store: Store): Promise<Manifest | StoreError | Failure | undefined> {
+  try {
+    return await readManifest(name, store);
+  } catch (error) {
+    if (error instanceof StoreError) return error;
+    if (error instanceof Failure) return error.reason === 'SnapshotTooNew' ? error : undefined;
+    throw error;
+  }
+}
+
+/** A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
+const mostBytes = 256 * 1024;
+
+async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<string> {
+  const pieces: Uint8Array[] = [];
+  let size = 0;
+  for await (const piece of object) {
+    pieces.push(piece);
+    size += piece.length;
+    if (size > mostBytes) break;
+  }
+  return new TextDecoder().decode(Buffer.concat(pieces));
+}
+
+function parsed(content: string): unknown {
+  try {
+    return JSON.parse(content);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Checks the fields that a restore needs. */
+function isManifest(value: unknown): value is Manifest {
+  const { format, cluster, etcdVersion, revision, contains, database, object } = Object(value);
+  const { name, size, compression, recipients } = Object(object);
+  const texts = [Object(cluster).id, etcdVersion, revision, Object(database).sha256, name, compression];
+  return (
+    format === 1 &&
+    texts.every((text) => typeof text === 'string') &&
+    /^\d+$/.test(revision) &&
+    [Object(database).size, size].every(Number.isSafeInteger) &&
+    [contains, recipients].every(Array.isArray)
+  );
+}
