@@ -6,6 +6,8 @@ test/unit/agent/compare-restored.test.ts:
   - a rejected snapshot is not chosen where its manifest cannot be deleted
 test/unit/agent/copy-member.test.ts:
   - all entries of the old log count as committed
+test/unit/agent/earlier-attempts.test.ts:
+  - a snapshot whose manifest cannot be read is not deleted as rubbish
 test/unit/agent/find-snapshot.test.ts:
   - the newest snapshot to restore is not one of a corrupt cluster
   - a lost cluster is not restored from an empty one with its name
@@ -13,6 +15,8 @@ test/unit/agent/find-snapshot.test.ts:
   - manifests that cannot be read do not hide that the newest snapshot is empty
 test/unit/agent/raft-log.test.ts:
   - a learner votes before it starts alone
+test/unit/agent/remove-snapshot.test.ts:
+  - the data stays while its manifest does
 test/unit/agent/restore.test.ts:
   - a restore never replaces other data
   - a restore that is done is not done again

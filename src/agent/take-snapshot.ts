@@ -1,15 +1,14 @@
 // Streams the database of one member into a store. The manifest is written last, and only the manifest makes it a snapshot.
-import { text } from 'node:stream/consumers';
-import { milliseconds, rfc3339 } from '../values/time.ts';
+import { rfc3339 } from '../values/time.ts';
+import type { Database } from './check-stream.ts';
+import { afterEarlierAttempts } from './earlier-attempts.ts';
 import { Failure } from './failure.ts';
+import { writeManifest, type Found } from './manifest.ts';
 import { hashOf, matchingHash, readyMember, type MemberCalls, type ReadyMember } from './member.ts';
-import { namesOf, ownNames, type Names } from './names.ts';
-import { removeObjects } from './remove-snapshot.ts';
+import { namesOf } from './names.ts';
 import type { Answer, Manifest, SnapshotTask } from './task.ts';
 import { storeDatabase, verifyObject, type Stored, type TransferTools } from './transfer.ts';
-import type { Database } from './check-stream.ts';
-import type { Store } from '../stores/store.ts';
-import { isWanted, shorten } from './wanted.ts';
+import { shorten } from './wanted.ts';
 
 export interface Tools extends TransferTools {
   readonly etcd: MemberCalls;
@@ -20,9 +19,8 @@ export interface Tools extends TransferTools {
 export async function takeSnapshot(task: SnapshotTask, tools: Tools): Promise<Answer> {
   const { store, etcd, now } = tools;
   const names = namesOf(task);
-  const finished = await finishedBefore(store, names, task);
-  if (finished !== undefined) return finished;
-  await removeObjects(store, names.own);
+  const earlier = await afterEarlierAttempts(task, store);
+  if (earlier.finished !== undefined) return answerOf(earlier.finished, []);
   const member = await readyMember(etcd, task);
   const before = await hashOf(etcd, member, member.status.header.revision);
   const { database, object } = await storeDatabase(task, tools, member.at, names.data);
@@ -32,19 +30,13 @@ export async function takeSnapshot(task: SnapshotTask, tools: Tools): Promise<An
   }
   if (task.verify !== 'None') await verifyObject(object, tools);
   const manifest = { ...manifestOf(task, member, database, object), ...hash, completionTime: rfc3339(now()) };
-  await store.write(names.manifest, piecesOf(JSON.stringify(manifest, undefined, 2)));
-  return { ok: true, manifest, manifestName: names.manifest };
+  await writeManifest(names.manifest, manifest, store);
+  return answerOf({ manifest, manifestName: names.manifest }, [earlier.warning]);
 }
 
-/** The agent was possibly stopped after it had written the manifest. */
-async function finishedBefore(store: Store, { own }: Names, task: SnapshotTask): Promise<Answer | undefined> {
-  const objects = await store.list(own);
-  const manifestName = objects.map(({ name }) => name).findLast((name) => ownNames(name) === own);
-  if (manifestName === undefined) return undefined;
-  const manifest: Manifest = JSON.parse(await text(store.read(manifestName)));
-  const hasData = objects.some(({ name, size }) => name === manifest.object.name && size === manifest.object.size);
-  const isRecent = milliseconds(manifest.startTime) >= milliseconds(task.earliestTime);
-  return hasData && isRecent && isWanted(manifest, task) ? { ok: true, manifest, manifestName } : undefined;
+function answerOf(found: Found, warnings: readonly (string | undefined)[]): Answer {
+  const warning = warnings.filter((each) => each !== undefined).join(' ');
+  return { ok: true, ...found, ...(warning === '' ? {} : { warning }) };
 }
 
 function manifestOf(
@@ -70,8 +62,4 @@ function manifestOf(
     object: { ...object, compression, recipients: recipients.map(shorten) },
     verified: verify === 'None' ? 'None' : 'Checksum',
   };
-}
-
-async function* piecesOf(text: string): AsyncGenerator<Uint8Array> {
-  yield Buffer.from(text);
 }

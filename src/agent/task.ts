@@ -142,6 +142,8 @@ export type Answer =
       readonly ok: true;
       readonly manifest?: Manifest;
       readonly manifestName?: string;
+      /** Sentences for the status: the task is done, but not all is as people expect. */
+      readonly warning?: string;
       /** The last entry in the log of an old member. */
       readonly lastEntry?: LastEntry;
       /** The member has its data. Fetch also answers this if an earlier Pod has done all: it then ends with exit code 1, so nothing follows. */

@@ -6,7 +6,7 @@ import type { Endpoint } from '../etcd/etcd.ts';
 import type { OpenSnapshot } from '../etcd/snapshot.ts';
 import type { Store } from '../stores/store.ts';
 import { CheckedStream, type Database } from './check-stream.ts';
-import { Failure } from './failure.ts';
+import { Failure, refusal, storeError, wordsOf } from './failure.ts';
 import { readWithinTime, withinTime } from './silence.ts';
 import type { Manifest, SnapshotTask } from './task.ts';
 
@@ -105,9 +105,15 @@ function compress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> 
 export async function verifyObject(object: Stored, tools: TransferTools): Promise<void> {
   const measure = new Measure();
   using _ = reporting(tools, () => storedPercent + (measure.size / object.size) * (100 - storedPercent));
-  for await (const _ of measure.pass(readObject(object.name, tools))) continue;
+  try {
+    for await (const _ of measure.pass(readObject(object.name, tools))) continue;
+  } catch (error) {
+    const advice = 'Allow the credentials to read, or set `verify` to None.';
+    throw new Failure('StoreRefused', `The store does not return the data: ${wordsOf(refusal(error))}. ${advice}`);
+  }
   if (measure.has(object)) return;
-  await tools.store.delete(object.name);
+  // Without a manifest, the data does no harm if it stays.
+  await tools.store.delete(object.name).catch(storeError);
   throw new Failure('DigestMismatch', 'The store returned other data than the agent had stored.');
 }
 

@@ -10,19 +10,7 @@ import { EtcdError, StoreError } from '../../../src/errors.ts';
 import type { DataHash, Status } from '../../../src/etcd/etcd.ts';
 import { databaseFile, piecesOf } from '../../support/databases.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
-import { data, manifest, own, task } from '../../support/snapshot-task.ts';
-
-const status: Status = {
-  header: { clusterID: 0xcafen, memberID: 0xbn, revision: 240n, raftTerm: 2n },
-  version: '3.6.16',
-  leader: 0xan,
-  isLearner: false,
-  raftIndex: 300n,
-  raftAppliedIndex: 300n,
-  dbSize: 573_440n,
-  dbSizeInUse: 500_000n,
-  alarms: [],
-};
+import { data, manifest, own, status, task } from '../../support/snapshot-task.ts';
 
 let store: MemoryStore;
 let calls: string[];

@@ -57,6 +57,15 @@ test('with the policy Delete an agent deletes the data first, also without the c
   expect([await ground.snapshot(), await ground.agents()]).toEqual([undefined, []]);
 });
 
+test('the status says what the agent could not look for', async () => {
+  await ground.others.patch(etcdSnapshots, at, { metadata: { finalizers: [snapshotFinalizer, 'example.com/other'] } });
+  await deleteSnapshot();
+  await operator.pass();
+  await ground.agentsAnswer({ ok: true, warning: 'Some data possibly stays.' });
+  await operator.pass();
+  expect((await ground.snapshot())?.status?.message).toContain('Some data possibly stays.');
+});
+
 test('while the store refuses, the EtcdSnapshot stays and says why, until the policy is Retain', async () => {
   await deleteSnapshot();
   await operator.pass();

@@ -51,6 +51,12 @@ describe('a snapshot', () => {
     await operator.pass();
   });
 
+  test('is complete with a warning of its agent, and shows it', async () => {
+    await ground.agentsAnswer({ ok: true, manifest, manifestName: 'prod/shop/x.json', warning: 'It has no hash.' });
+    await operator.pass();
+    expect(await status()).toMatchObject({ result: 'Succeeded', message: expect.stringContaining('It has no hash.') });
+  });
+
   test('is taken by an agent from a healthy follower, into the destination of the cluster', async () => {
     expect(await tasks()).toEqual([
       {

@@ -42,7 +42,7 @@ function workOf(o: ObservedSnapshot, location: Stored['location']): Work {
     content: hash(location),
     reason: 'DeletingSnapshot',
     doing: 'An agent deletes the data from the store.',
-    done: () => release(o, 'DeletingSnapshot', 'The data is deleted from the store.'),
+    done: ({ warning = '' }) => release(o, 'DeletingSnapshot', `The data is deleted from the store. ${warning}`.trim()),
     begin: (name) => begin(o, location, work, name),
   };
   return work;

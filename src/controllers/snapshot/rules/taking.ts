@@ -96,12 +96,12 @@ function workOf(o: ObservedSnapshot, asked: Asked): Work {
     hasOtherStore: isCorrected(o, asked),
     reason: 'TakingSnapshot',
     doing: `An agent saves EtcdCluster ${clusterName}.`,
-    done({ manifest, manifestName }) {
+    done({ manifest, manifestName, warning }) {
       if (manifest === undefined || manifestName === undefined) return undefined;
       if (manifest.cluster.name !== clusterName || !isWanted(manifest, asked.how)) return undefined;
       // The destination in the spec has possibly changed since the agent began.
       const place = o.snapshot.status?.incompleteLocation ?? locationOf(asked, manifestName);
-      return complete(o, { manifest, location: { ...place, manifest: manifestName } });
+      return complete(o, { manifest, location: { ...place, manifest: manifestName } }, warning);
     },
     begin: (name) => begin(o, asked, work, name),
   };
@@ -169,9 +169,9 @@ const locationOf = ({ cluster, how }: Asked, manifest: string): Stored['location
     serviceAccountName: cluster.spec.backup?.agent?.serviceAccountName,
   });
 
-function complete(o: ObservedSnapshot, stored: Stored): SnapshotPlan {
+function complete(o: ObservedSnapshot, stored: Stored, warning = ''): SnapshotPlan {
   const { revision, object } = stored.manifest;
-  const message = `Revision ${revision} is in ${uriOf(stored.location.destination, object.name)}.`;
+  const message = `Revision ${revision} is in ${uriOf(stored.location.destination, object.name)}. ${warning}`.trim();
   if (o.snapshot.spec.verify === 'Restore') {
     return {
       progress: { kind: 'inProgress', reason: 'VerifyingSnapshot', message, stored },

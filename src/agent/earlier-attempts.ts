@@ -1,0 +1,41 @@
+// What earlier attempts of the same snapshot have left in the store. Each attempt has its own names, so nothing here is necessary for a snapshot,
+// and no error of the store stops one.
+// Danger avoided: a snapshot is deleted as rubbish because its manifest could not be read.
+import { StoreError } from '../errors.ts';
+import type { Store, StoredObject } from '../stores/store.ts';
+import { milliseconds } from '../values/time.ts';
+import { storeError, wordsOf } from './failure.ts';
+import { tryManifest, type Found } from './manifest.ts';
+import { manifestsIn, namesOf } from './names.ts';
+import { removeObjects } from './remove-snapshot.ts';
+import type { Manifest, SnapshotTask } from './task.ts';
+import { isWanted } from './wanted.ts';
+
+interface Earlier {
+  /** An agent was stopped after it had written the manifest. */
+  readonly finished?: Found;
+  /** What the store keeps, although it is of no use. */
+  readonly warning?: string;
+}
+
+export async function afterEarlierAttempts(task: SnapshotTask, store: Store): Promise<Earlier> {
+  const { own } = namesOf(task);
+  const listed = await store.list(own).catch(storeError);
+  const objects = listed instanceof StoreError ? [] : listed;
+  const names = objects.map(({ name }) => name);
+  let unread: Error | undefined;
+  for (const manifestName of manifestsIn(names)) {
+    const manifest = await tryManifest(manifestName, store);
+    if (manifest instanceof Error) unread = manifest;
+    else if (manifest !== undefined && isUsable(manifest, objects, task))
+      return { finished: { manifest, manifestName } };
+  }
+  const kept = unread ?? (await removeObjects(store, names).catch(storeError));
+  await store.clean(own).catch(storeError);
+  return kept === undefined ? {} : { warning: `Data of an earlier attempt stays in the store: ${wordsOf(kept)}.` };
+}
+
+const isUsable = (manifest: Manifest, objects: readonly StoredObject[], task: SnapshotTask): boolean =>
+  objects.some(({ name, size }) => name === manifest.object.name && size === manifest.object.size) &&
+  milliseconds(manifest.startTime) >= milliseconds(task.earliestTime) &&
+  isWanted(manifest, task);
