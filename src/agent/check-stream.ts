@@ -20,12 +20,13 @@ export class CheckedStream {
   /** The snapshot must contain this revision. */
   readonly #revision: bigint;
   readonly #hash = createHash('sha256');
-  readonly #reader = new DatabaseReader();
+  readonly #reader: DatabaseReader;
   #database: Database | undefined;
 
   constructor(pieces: AsyncIterable<Buffer>, revision: bigint) {
     this.#pieces = pieces;
     this.#revision = revision;
+    this.#reader = new DatabaseReader(revision);
   }
 
   /** Between 0 and 1. */
@@ -73,8 +74,10 @@ export class CheckedStream {
     }
     const contents = this.#reader.contents();
     if (contents.revision < this.#revision) {
-      const { revision } = contents;
-      throw new Failure('MemberChanged', `The snapshot ends at revision ${revision}, before ${this.#revision}.`);
+      throw new Failure(
+        'MemberChanged',
+        `The snapshot ends before ${this.#revision}, the revision that the member had.`,
+      );
     }
     return { contents, size, sha256: found.toString('hex') };
   }

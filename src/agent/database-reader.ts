@@ -1,8 +1,9 @@
-// Reads what is inside a snapshot while its bytes pass, because etcd does not say which revision it sends. One pass, no file, and about
-// 9 bytes of memory for each page. Pages come in the order of the file. The live ones are known only at the end.
+// Reads what is inside a snapshot while its bytes pass, because etcd does not say which revision it sends. One pass, no file, and little
+// memory. Pages come in the order of the file. The live ones are known only at the end.
 import { childOf, elementAt, entriesOf, isBucket, keyOf, metaEnd, readHeader, readMeta } from './bbolt.ts';
 import type { Header, Meta } from './bbolt.ts';
 import { bucketFacts, keyBucket, latest, mergeFacts, type BucketFacts } from './bucket-facts.ts';
+import { LastRevisions, PageNumbers } from './page-notes.ts';
 import type { Manifest } from './task.ts';
 
 export interface Contents {
@@ -20,9 +21,9 @@ export class DatabaseReader {
   /** The number of the next page, and its first bytes. */
   #next = 0;
   #rest: Buffer = Buffer.alloc(0);
-  /** Of a branch page the last child, of a leaf page the revision in the last key, and of a list of buckets the page of `keyBucket`. */
-  #last = new BigInt64Array();
-  #isBranch = new Uint8Array();
+  /** Of a branch page the last child, and of a list of buckets the page of `keyBucket`. About one page in a hundred is such a page. */
+  readonly #below = new PageNumbers();
+  readonly #revisions: LastRevisions;
   /** Last keys that stand in a later page than their element. */
   #awaited: { readonly leaf: number; readonly at: number }[] = [];
   /** The end of the previous page: a key can lie across two pages. */
@@ -31,9 +32,14 @@ export class DatabaseReader {
   #lists: readonly number[] = [];
   /** The first page of a list that goes on in the next page. */
   #unfinished: Buffer | undefined;
-  /** By page. Most of these pages are old copies, so equal facts are kept once. */
-  readonly #facts = new Map<number, BucketFacts>();
-  readonly #known = new Map<string, BucketFacts>();
+  /** Of a list of buckets, the place of its facts in `#known`. Most of these pages are old copies, so equal facts are kept once. */
+  readonly #facts = new PageNumbers();
+  readonly #known = new Map<string, { readonly place: number; readonly facts: BucketFacts }>();
+
+  /** `least`: a revision that the database must have. If it does not, `contents` has some lower revision. */
+  constructor(least = 0n) {
+    this.#revisions = new LastRevisions(least);
+  }
 
   /** Bytes of the whole file. Zero before the first page. */
   get size(): number {
@@ -57,25 +63,31 @@ export class DatabaseReader {
 
   /** After the last byte. */
   contents(): Contents {
-    const facts = mergeFacts(this.#lists.map((list) => this.#facts.get(list) ?? {}));
+    const known = [...this.#known.values()];
+    const facts = mergeFacts(this.#lists.map((list) => known[this.#facts.get(list) ?? -1]?.facts ?? {}));
     const { lastRevision, compactRevision = 0n, storageVersion, contains = [] } = facts;
     // After a compaction, the last key is possibly older than the last revision. The first revision has no key.
-    const revision = latest(lastRevision ?? this.#lastRevision(), compactRevision, 1n);
+    const revision = latest(lastRevision ?? this.#lastRevision(compactRevision), compactRevision, 1n);
     return { revision, compactRevision, contains, ...(storageVersion === undefined ? {} : { storageVersion }) };
   }
 
-  #lastRevision(): bigint {
-    let page = this.#lists.map((list) => this.#last[list]).find((root) => root !== undefined && root !== 0n);
-    while (page !== undefined && this.#isBranch[Number(page)] === 1) page = this.#last[Number(page)];
-    const revision = page === undefined ? undefined : this.#last[Number(page)];
-    if (revision === undefined) throw new Error('the database has no bucket with the keys of etcd');
-    return revision;
+  #lastRevision(compactRevision: bigint): bigint {
+    const root = this.#lists.map((list) => this.#below.get(list)).find((page) => page !== undefined && page !== 0);
+    if (root === undefined) throw new Error('the database has no bucket with the keys of etcd');
+    const revision = this.#revisions.get(this.#lastLeaf(root));
+    if (revision === undefined && this.#revisions.forgotten > compactRevision) {
+      throw new Error('etcd has written too much while the snapshot began, so its revision is unknown');
+    }
+    return revision ?? 0n;
+  }
+
+  #lastLeaf(page: number): number {
+    const child = this.#below.get(page);
+    return child === undefined ? page : this.#lastLeaf(child);
   }
 
   #begin(meta: Meta): void {
     this.#meta = meta;
-    this.#last = new BigInt64Array(meta.pages);
-    this.#isBranch = new Uint8Array(meta.pages);
     this.#lists = [meta.root];
   }
 
@@ -97,8 +109,7 @@ export class DatabaseReader {
       childOf(page, elementAt(index)),
     );
     if (children.length > 0) this.#lists = children;
-    this.#isBranch[number] = 1;
-    this.#last[number] = BigInt(childOf(page, elementAt(elements - 1)));
+    this.#below.set(number, childOf(page, elementAt(elements - 1)));
   }
 
   #passLeaf(page: Buffer, number: number, { elements, more }: Header): void {
@@ -117,7 +128,7 @@ export class DatabaseReader {
     this.#awaited = this.#awaited.filter(({ leaf, at }) => {
       if (at > end) return true;
       const bytes = at < start ? Buffer.concat([this.#previous, page.subarray(0, revisionSize)]) : page;
-      this.#last[leaf] = bytes.readBigInt64BE(at < start ? at - start + revisionSize : at - start);
+      this.#revisions.set(leaf, bytes.readBigInt64BE(at < start ? at - start + revisionSize : at - start));
       return false;
     });
     page.copy(this.#previous, 0, page.length - revisionSize);
@@ -128,10 +139,10 @@ export class DatabaseReader {
     if (found === undefined) return;
     const { lastRevision, compactRevision, storageVersion, contains } = found.facts;
     const key = [lastRevision, compactRevision, storageVersion, contains].join(' ');
-    const facts = this.#known.get(key) ?? found.facts;
-    this.#known.set(key, facts);
-    this.#facts.set(number, facts);
-    this.#last[number] = found.keyRoot;
+    const known = this.#known.get(key) ?? { place: this.#known.size, facts: found.facts };
+    this.#known.set(key, known);
+    this.#facts.set(number, known.place);
+    this.#below.set(number, Number(found.keyRoot));
   }
 }
 

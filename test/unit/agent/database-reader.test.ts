@@ -1,7 +1,11 @@
 // What is read out of a snapshot while it passes: real databases of each minor, and rare forms that are made by hand.
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { DatabaseReader, type Contents } from '../../../src/agent/database-reader.ts';
 import { databaseOf, databaseWithAuth } from '../../support/databases.ts';
+import { drawing } from '../../support/share.ts';
+import { syntheticDatabase } from '../../support/synthetic-database.ts';
 
 function read(database: Buffer, pieceSize = 32 * 1024): Contents {
   const reader = new DatabaseReader();
@@ -152,4 +156,50 @@ describe('rare forms', () => {
   test('a file without the keys of etcd', () => {
     expect(() => read(file(2, [leaf(2, [compactedAt(7n)])]))).toThrow('no bucket with the keys of etcd');
   });
+});
+
+describe('a large database', () => {
+  function revisionOf(pieces: Iterable<Buffer>, least: bigint): bigint {
+    const reader = new DatabaseReader(least);
+    for (const piece of pieces) reader.add(piece);
+    return reader.contents().revision;
+  }
+
+  test('has the revision of its last live page, wherever that is, and whatever etcd writes meanwhile', () => {
+    const draw = drawing(1);
+    for (let round = 0; round < 12; round += 1) {
+      const pages = 1_000 + Math.floor(draw() * 80_000);
+      const lastLeaf = draw();
+      const revision = Math.ceil(draw() * pages);
+      const least = BigInt(Math.max(revision - Math.floor(draw() * 1_000), 0));
+      const database = syntheticDatabase({ pages, pageSize: 256, revision, lastLeaf });
+      expect(revisionOf(database, least)).toBe(BigInt(revision));
+    }
+  });
+
+  test('has its revision also if the known one is far behind, or else none', () => {
+    const shape = { pages: 80_000, pageSize: 256, lastLeaf: 0.1 };
+    expect(revisionOf(syntheticDatabase({ ...shape, revision: 80_000 }), 1n)).toBe(80_000n);
+    expect(() => revisionOf(syntheticDatabase({ ...shape, revision: 40_000 }), 1n)).toThrow('revision is unknown');
+  });
+
+  test('needs less than a byte of memory for each page', async () => {
+    const pages = 4_000_000;
+    const program = `
+      import { DatabaseReader } from './src/agent/database-reader.ts';
+      import { syntheticDatabase } from './test/support/synthetic-database.ts';
+      const used = () => (gc(), gc(), process.memoryUsage().heapUsed + process.memoryUsage().arrayBuffers);
+      const [before, reader] = [used(), new DatabaseReader(${pages}n)];
+      for (const piece of syntheticDatabase({ pages: ${pages}, pageSize: 256, revision: ${pages} })) reader.add(piece);
+      console.log(JSON.stringify([used() - before, String(reader.contents().revision)]));`;
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      '--expose-gc',
+      '--input-type=module',
+      '-e',
+      program,
+    ]);
+    const [bytes, revision] = JSON.parse(stdout);
+    expect(revision).toBe(String(pages));
+    expect(bytes).toBeLessThan(pages);
+  }, 120_000);
 });

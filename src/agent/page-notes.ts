@@ -1,0 +1,52 @@
+// What the reader of a database notes about pages that have passed. A database of 100 GiB has 26 million pages, so nothing is kept for each one.
+// Only a few notes are asked for, at the end.
+
+/** A number for some pages, in 8 bytes each. */
+export class PageNumbers {
+  #pairs = new Uint32Array(1024);
+  #length = 0;
+
+  set(page: number, value: number): void {
+    if (this.#length === this.#pairs.length) {
+      this.#pairs = new Uint32Array(this.#pairs.buffer.transfer(2 * this.#pairs.byteLength));
+    }
+    this.#pairs.set([page, value], this.#length);
+    this.#length += 2;
+  }
+
+  get(page: number): number | undefined {
+    for (let at = 0; at < this.#length; at += 2) if (this.#pairs[at] === page) return this.#pairs[at + 1];
+    return undefined;
+  }
+}
+
+const keptAtEachEnd = 8192;
+
+/**
+ * The revision in the last key of those leaf pages that can be the last one. Its revision is `least`, or that of a write shortly afterwards: so
+ * it is among the lowest from there on. Higher ones are of writes during the snapshot, which etcd puts into free pages. If `least` is far
+ * behind, it is among the highest.
+ */
+export class LastRevisions {
+  readonly #least: bigint;
+  readonly #leaves: { readonly page: number; readonly revision: bigint }[] = [];
+  /** The highest revision that found no room. */
+  forgotten = 0n;
+
+  constructor(least: bigint) {
+    this.#least = least;
+  }
+
+  set(page: number, revision: bigint): void {
+    if (revision < this.#least) return;
+    this.#leaves.push({ page, revision });
+    if (this.#leaves.length < 3 * keptAtEachEnd) return;
+    this.#leaves.sort((a, b) => Number(a.revision > b.revision) - Number(a.revision < b.revision));
+    const highest = this.#leaves.splice(keptAtEachEnd, keptAtEachEnd).at(-1)?.revision ?? 0n;
+    if (highest > this.forgotten) this.forgotten = highest;
+  }
+
+  get(page: number): bigint | undefined {
+    return this.#leaves.find((leaf) => leaf.page === page)?.revision;
+  }
+}
