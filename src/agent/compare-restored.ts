@@ -20,7 +20,7 @@ export async function compareRestored(task: CompareTask, tools: CompareTools): P
   const { hashKV } = manifest;
   if (hashKV === undefined) throw new Failure('SnapshotInterrupted', 'The snapshot has no hash to compare with.');
   // The first answer counts, also if it is an error.
-  const answer = await onceStarted(() => askHash(task.peerURL, hashKV.revision), tools);
+  const answer = await onceStarted(() => askHash(task.peerURL, hashKV.revision), tools, manifest.database.size);
   if (hashIn(answer) === hashKV.hash) return { ok: true };
   await reject(tools.store, task.manifest, manifest);
   const found = hashIn(answer) ?? answer.trim();

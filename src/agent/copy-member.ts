@@ -1,6 +1,6 @@
 // Copies the data of an old member whose cluster has lost its quorum. The old volume is mounted read-only, so that another attempt finds the same.
 // Danger avoided: etcd drops acknowledged writes if it starts alone on data whose last entries are not marked as committed.
-import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { copyServerName, restorePaths } from '../etcd/restore.ts';
 import { snapshotOpener } from '../etcd/snapshot.ts';
@@ -47,8 +47,9 @@ export interface SaveTools extends Patience {
 export async function saveCopy({ folder, copy }: SaveTask, tools: SaveTools): Promise<Answer> {
   const { host, silenceMs } = tools;
   const openSnapshot = snapshotOpener(readIdentity);
+  const { size } = await stat(join(copy, member, 'snap/db'));
   // Etcd answers the read before the stream only when it has applied the whole log.
-  const stream = await onceStarted(() => openSnapshot({ host, serverName: copyServerName, tls: copy }), tools);
+  const stream = await onceStarted(() => openSnapshot({ host, serverName: copyServerName, tls: copy }), tools, size);
   const silent = () => new Failure('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
   const checked = new CheckedStream(withinTime(stream.pieces, silenceMs, silent), stream.revision);
   try {

@@ -54,8 +54,7 @@ async function performWithStore(
   if (task.kind === 'Fetch') return fetchSnapshot(task, { ...tools, identities: join(root, identitiesFolder) });
   return takeSnapshot(task, {
     ...tools,
-    // The member reads the whole database for its hash.
-    etcd: createEtcd({ findIdentity, deadlines: { hash: 120_000 } }),
+    etcd: createEtcd({ findIdentity }),
     openSnapshot: snapshotOpener(findIdentity),
     partMs: 600_000,
     now: Date.now,

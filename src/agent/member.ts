@@ -2,8 +2,9 @@
 import { EtcdError } from '../errors.ts';
 import { endpointOf } from '../etcd/endpoint.ts';
 import type { DataHash, Endpoint, Etcd, Status } from '../etcd/etcd.ts';
+import { readingMs } from '../etcd/snapshot.ts';
 import type { Contents } from './database-reader.ts';
-import { Failure } from './failure.ts';
+import { Failure, wordsOf } from './failure.ts';
 import type { Manifest, SnapshotTask } from './task.ts';
 
 export type MemberCalls = Pick<Etcd, 'status' | 'hashKV'>;
@@ -35,33 +36,66 @@ export async function readyMember(etcd: MemberCalls, task: SnapshotTask): Promis
 /** A member answers no client while it computes the hash: about 3 s for each GB. A leader can lose its leadership by that. */
 const largestOnLeader = 64n * 1024n * 1024n;
 
-export async function hashOf(
-  etcd: MemberCalls,
-  { at, status, needsHash }: ReadyMember,
-  revision: bigint,
-): Promise<DataHash | undefined> {
-  const isLeader = status.leader === status.header.memberID;
-  if (isLeader && !needsHash && status.dbSize > largestOnLeader) return undefined;
-  try {
-    const hash = await etcd.hashKV(at, revision);
-    // Etcd answers -1 if nothing was compacted.
-    return { ...hash, compactRevision: hash.compactRevision < 0n ? 0n : hash.compactRevision };
-  } catch (error) {
-    // For example, the revision was compacted. The snapshot is good without the hash.
-    if (error instanceof EtcdError) return undefined;
-    throw error;
-  }
+/** The snapshot is good without a hash, unless a restore is compared with it. */
+interface NoHash {
+  /** A sentence with the cause. */
+  readonly warning: string;
+  /** Another request would end the same way. */
+  readonly lasts: boolean;
+}
+
+const noHash = (why: string, lasts = false): NoHash => ({ warning: `${why}, so the snapshot has no hash.`, lasts });
+
+const compacted = noHash('Etcd has compacted revisions meanwhile');
+
+/** Before the stream, because etcd possibly compacts this revision during a long transfer. Throws if the snapshot cannot get the hash it needs. */
+export async function firstHash(etcd: MemberCalls, member: ReadyMember): Promise<DataHash | NoHash> {
+  const hash = await hashOf(etcd, member, member.status.header.revision);
+  if ('warning' in hash && hash.lasts) allowWithout(member, hash);
+  return hash;
 }
 
 /** A hash says something about the snapshot only if both forgot the same revisions. */
 export async function matchingHash(
   etcd: MemberCalls,
   member: ReadyMember,
-  before: DataHash | undefined,
+  first: DataHash | NoHash,
   { revision, compactRevision }: Contents,
-): Promise<Pick<Manifest, 'hashKV'>> {
-  const matches = (hash: DataHash | undefined) => hash?.compactRevision === compactRevision;
-  const hash = matches(before) ? before : await hashOf(etcd, member, revision);
-  if (hash === undefined || !matches(hash)) return {};
+): Promise<Pick<Manifest, 'hashKV'> & { readonly warning?: string }> {
+  const stands = 'warning' in first ? first.lasts : first.compactRevision === compactRevision;
+  const hash = stands ? first : await hashOf(etcd, member, revision);
+  if ('warning' in hash) return allowWithout(member, hash);
+  if (hash.compactRevision !== compactRevision) return allowWithout(member, compacted);
   return { hashKV: { hash: hash.hash, revision: String(hash.revision), compactRevision: String(compactRevision) } };
+}
+
+function allowWithout({ needsHash }: ReadyMember, { warning }: NoHash): { readonly warning: string } {
+  if (needsHash) throw new Failure('SnapshotInterrupted', warning);
+  return { warning };
+}
+
+async function hashOf(
+  etcd: MemberCalls,
+  { at, status, needsHash }: ReadyMember,
+  revision: bigint,
+): Promise<DataHash | NoHash> {
+  const isLeader = status.leader === status.header.memberID;
+  if (isLeader && !needsHash && status.dbSize > largestOnLeader) {
+    return noHash('The member is the leader, and must not keep clients waiting', true);
+  }
+  const ms = 120_000 + readingMs(Number(status.dbSize));
+  try {
+    const hash = await etcd.hashKV(at, revision, ms);
+    // Etcd answers -1 if nothing was compacted.
+    return { ...hash, compactRevision: hash.compactRevision < 0n ? 0n : hash.compactRevision };
+  } catch (error) {
+    if (!(error instanceof EtcdError)) throw error;
+    return whyNoHash(error, ms);
+  }
+}
+
+function whyNoHash(error: EtcdError, ms: number): NoHash {
+  if (error.code === 'Compacted') return compacted;
+  if (error.code === 'DeadlineExceeded') return noHash(`The member did not read all keys within ${ms / 1000} s`, true);
+  return noHash(`The member has failed (${wordsOf(error).slice(0, 200)})`);
 }

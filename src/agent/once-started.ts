@@ -1,24 +1,30 @@
 // Waits for an etcd that starts in the same Pod.
 import { setTimeout as delay } from 'node:timers/promises';
+import { readingMs } from '../etcd/snapshot.ts';
 import { Failure } from './failure.ts';
 
 export interface Patience {
   /** Aborted when the Pod must end. */
   readonly stopping: AbortSignal;
-  /** How long etcd can take to start, in milliseconds. */
+  /** How long etcd can take to start with a small database, in milliseconds. */
   readonly patienceMs: number;
 }
 
-/** Asks until etcd answers. */
-export async function onceStarted<T>(ask: () => Promise<T>, { stopping, patienceMs }: Patience): Promise<T> {
-  const end = performance.now() + patienceMs;
+/** Asks until etcd answers. `size`: bytes of its database. */
+export async function onceStarted<T>(
+  ask: () => Promise<T>,
+  { stopping, patienceMs }: Patience,
+  size: number,
+): Promise<T> {
+  const ms = patienceMs + readingMs(size);
+  const end = performance.now() + ms;
   for (;;) {
     try {
       return await ask();
     } catch (error) {
       stopping.throwIfAborted();
       if (performance.now() < end) await delay(pauseMs, undefined, { signal: stopping });
-      else throw new Failure('SnapshotInterrupted', notStarted(patienceMs), { cause: error });
+      else throw new Failure('SnapshotInterrupted', notStarted(ms), { cause: error });
     }
   }
 }

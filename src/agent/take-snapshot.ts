@@ -2,9 +2,8 @@
 import { rfc3339 } from '../values/time.ts';
 import type { Database } from './check-stream.ts';
 import { afterEarlierAttempts } from './earlier-attempts.ts';
-import { Failure } from './failure.ts';
 import { writeManifest, type Found } from './manifest.ts';
-import { hashOf, matchingHash, readyMember, type MemberCalls, type ReadyMember } from './member.ts';
+import { firstHash, matchingHash, readyMember, type MemberCalls, type ReadyMember } from './member.ts';
 import { namesOf } from './names.ts';
 import type { Answer, Manifest, SnapshotTask } from './task.ts';
 import { storeDatabase, verifyObject, type Stored, type TransferTools } from './transfer.ts';
@@ -22,16 +21,13 @@ export async function takeSnapshot(task: SnapshotTask, tools: Tools): Promise<An
   const earlier = await afterEarlierAttempts(task, store);
   if (earlier.finished !== undefined) return answerOf(earlier.finished, []);
   const member = await readyMember(etcd, task);
-  const before = await hashOf(etcd, member, member.status.header.revision);
-  const { database, object } = await storeDatabase(task, tools, member.at, names.data);
-  const hash = await matchingHash(etcd, member, before, database.contents);
-  if (task.verify === 'Restore' && hash.hashKV === undefined) {
-    throw new Failure('SnapshotInterrupted', 'Etcd has compacted revisions meanwhile, so the snapshot has no hash.');
-  }
+  const first = await firstHash(etcd, member);
+  const { database, object } = await storeDatabase(task, tools, member, names.data);
+  const { warning, ...hash } = await matchingHash(etcd, member, first, database.contents);
   if (task.verify !== 'None') await verifyObject(object, tools);
   const manifest = { ...manifestOf(task, member, database, object), ...hash, completionTime: rfc3339(now()) };
   await writeManifest(names.manifest, manifest, store);
-  return answerOf({ manifest, manifestName: names.manifest }, [earlier.warning]);
+  return answerOf({ manifest, manifestName: names.manifest }, [earlier.warning, warning]);
 }
 
 function answerOf(found: Found, warnings: readonly (string | undefined)[]): Answer {

@@ -199,7 +199,7 @@ export interface Manifest {
   /** The revision inside the snapshot, as decimal digits. */
   readonly revision: string;
   readonly compactRevision: string;
-  /** The hash of all keys at a revision, as HashKV of etcd computes it. Absent if a compaction came in between. */
+  /** The hash of all keys at a revision, as HashKV of etcd computes it. Absent if the member gave none, or a compaction came in between. */
   readonly hashKV?: { readonly hash: number; readonly revision: string; readonly compactRevision: string };
   /** What comes back with the data, and needs care after a restore. */
   readonly contains: readonly ('Auth' | 'NoSpace' | 'Corrupt' | 'Downgrade')[];

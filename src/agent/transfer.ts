@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto';
 import { Readable, pipeline } from 'node:stream';
 import { constants, createZstdCompress } from 'node:zlib';
-import type { Endpoint } from '../etcd/etcd.ts';
-import type { OpenSnapshot } from '../etcd/snapshot.ts';
+import { readingMs, type OpenSnapshot } from '../etcd/snapshot.ts';
 import type { Store } from '../stores/store.ts';
 import { CheckedStream, type Database } from './check-stream.ts';
 import { Failure, refusal, storeError, wordsOf } from './failure.ts';
+import type { ReadyMember } from './member.ts';
 import { readWithinTime, withinTime } from './silence.ts';
 import type { Manifest, SnapshotTask } from './task.ts';
 
@@ -34,11 +34,13 @@ const storedPercent = 80;
 export async function storeDatabase(
   task: SnapshotTask,
   tools: TransferTools,
-  at: Endpoint,
+  { at, status }: ReadyMember,
   name: string,
 ): Promise<{ readonly database: Database; readonly object: Stored }> {
   const { store, openSnapshot, stopping, silenceMs, partMs } = tools;
-  const stream = await openSnapshot(at);
+  const size = Number(status.dbSize);
+  // The member has applied no writes while it computed the hash.
+  const stream = await openSnapshot(at, readingMs(size));
   const cancel = () => stream.cancel();
   stopping.addEventListener('abort', cancel);
   const silent = () => new Failure('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);

@@ -126,8 +126,8 @@ class EtcdClient implements Etcd {
     });
   }
 
-  hashKV(at: Endpoint, revision: bigint) {
-    return this.#call('hashKV', at, this.#deadlines.hash, async (call) => {
+  hashKV(at: Endpoint, revision: bigint, milliseconds = this.#deadlines.hash) {
+    return this.#call('hashKV', at, milliseconds, async (call) => {
       const { header, hash, compactRevision } = await call.ask(Maintenance.method.hashKV, { revision });
       return { hash, revision: revision === 0n ? (header?.revision ?? 0n) : revision, compactRevision };
     });

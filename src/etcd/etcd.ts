@@ -130,7 +130,7 @@ export interface Etcd {
    * the member has compacted the revision, or does not have it yet.
    * From 3.5 on, a member keeps the hashes of its last ten compactions since its start, and answers with them at once.
    */
-  hashKV(at: Endpoint, revision: bigint): Promise<DataHash>;
+  hashKV(at: Endpoint, revision: bigint, milliseconds?: number): Promise<DataHash>;
   /**
    * Deletes values that are older than this revision, on all members. Resolves when this member has deleted them from its database, also if
    * another call came first.

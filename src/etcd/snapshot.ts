@@ -17,7 +17,11 @@ export interface SnapshotStream {
   cancel(): void;
 }
 
-export type OpenSnapshot = (at: Endpoint) => Promise<SnapshotStream>;
+/** `behindMs`: how much longer than usual the member can need to catch up. */
+export type OpenSnapshot = (at: Endpoint, behindMs?: number) => Promise<SnapshotStream>;
+
+/** How much longer etcd can need to read a database of this size, for a hash or at its start. A fast machine needs a tenth of this. */
+export const readingMs = (bytes: number): number => Math.floor(bytes / 2 ** 30) * 30_000;
 
 const readMs = 10_000;
 
@@ -27,13 +31,13 @@ const window = { 'grpc-node.flow_control_window': 1024 * 1024 };
 /** `findIdentity`: for members that need TLS. */
 export const snapshotOpener =
   (findIdentity: FindIdentity = unknownIdentity): OpenSnapshot =>
-  async (at) =>
-    open(at, new Connection(at, await identityFor(findIdentity, at), window));
+  async (at, behindMs = 0) =>
+    open(at, new Connection(at, await identityFor(findIdentity, at), window), behindMs);
 
-async function open(at: Endpoint, connection: Connection): Promise<SnapshotStream> {
+async function open(at: Endpoint, connection: Connection, behindMs: number): Promise<SnapshotStream> {
   try {
     // A follower can lack writes that were acknowledged. So it has to catch up first.
-    const revision = await new Call(at, connection, Date.now() + readMs).catchUp();
+    const revision = await new Call(at, connection, Date.now() + readMs + behindMs).catchUp();
     const { identity } = connection;
     const stream = serverStream(connection.client, Maintenance.method.snapshot, {});
     const isSameMember = () => identity !== undefined && connection.identity === identity;

@@ -1,12 +1,12 @@
 // What the agent stores, and what it never leaves behind. The snapshots are of real members, and store and member are fakes.
 import { Readable } from 'node:stream';
 import { zstdDecompressSync } from 'node:zlib';
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { Decrypter, generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { answerTo } from '../../../src/agent/failure.ts';
 import { takeSnapshot, type Tools } from '../../../src/agent/take-snapshot.ts';
 import type { Answer, SnapshotTask } from '../../../src/agent/task.ts';
-import { EtcdError, StoreError } from '../../../src/errors.ts';
+import { EtcdError, StoreError, type EtcdCode } from '../../../src/errors.ts';
 import type { DataHash, Status } from '../../../src/etcd/etcd.ts';
 import { databaseFile, piecesOf } from '../../support/databases.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
@@ -137,19 +137,42 @@ describe('the hash', () => {
     expect(await take()).toMatchObject({ manifest: { hashKV: { hash: 8, revision: '243', compactRevision: '150' } } });
   });
 
+  const failing = (code: EtcdCode) => () => {
+    throw new EtcdError(code, 'connection lost');
+  };
+
   test.each([
-    ['another compaction follows', () => ({ hash: 9, compactRevision: 200n })],
-    [
-      'the member does not answer',
-      () => {
-        throw new EtcdError('Unavailable', 'connection lost');
-      },
-    ],
-  ])('is absent if %s', async (_, answer) => {
+    ['another compaction follows', () => ({ hash: 9, compactRevision: 200n }), 'has compacted'],
+    ['the revision is compacted', failing('Compacted'), 'has compacted'],
+    ['the member does not answer', failing('Unavailable'), 'connection lost'],
+    ['the member is too slow', failing('DeadlineExceeded'), 'within 120 s'],
+  ])('is absent if %s, and the answer has this cause', async (_, answer, cause) => {
     hashes = answer;
-    const answered = await take();
-    expect(answered).toMatchObject({ ok: true, manifest: { revision: '243' } });
+    const words = expect.stringContaining(cause);
+    expect(await take({ verify: 'Restore' })).toEqual({ ok: false, reason: 'SnapshotInterrupted', message: words });
+    const answered = await take({ startTime: '2026-12-18T03:10:00Z' });
+    expect(answered).toMatchObject({ ok: true, manifest: { revision: '243' }, warning: words });
     expect(answered).not.toHaveProperty('manifest.hashKV');
+  });
+
+  test.each([
+    ['Checksum', ['status', 'hash 240', 'open', 'cancel']],
+    ['Restore', ['status', 'hash 240']],
+  ] as const)(
+    'is asked for once if the member is too slow, and no transfer is wasted: %s',
+    async (verify, expected) => {
+      hashes = failing('DeadlineExceeded');
+      await take({ verify });
+      expect(calls).toEqual(expected);
+    },
+  );
+
+  test('of 100 GiB gets 52 minutes, and the member gets time to catch up afterwards', async () => {
+    member = { ...status, dbSize: 100n << 30n };
+    const [hashKV, openSnapshot] = [jest.fn(tools.etcd.hashKV), jest.fn(tools.openSnapshot)];
+    tools = { ...tools, etcd: { ...tools.etcd, hashKV }, openSnapshot };
+    await take();
+    expect([hashKV.mock.calls[0]?.[2], openSnapshot.mock.calls[0]?.[1]]).toEqual([52 * 60_000, 50 * 60_000]);
   });
 
   test('of a database without compactions has the compaction 0', async () => {
@@ -161,7 +184,7 @@ describe('the hash', () => {
 
   test('is not computed by a leader with much data', async () => {
     member = { ...status, leader: 0xbn, dbSize: 1n << 30n };
-    expect(await take()).toMatchObject({ ok: true });
+    expect(await take()).toMatchObject({ ok: true, warning: expect.stringContaining('leader') });
     expect(calls).toEqual(['status', 'open', 'cancel']);
   });
 });
