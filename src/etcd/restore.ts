@@ -2,7 +2,7 @@
 import { clientPort, peerPort } from './arguments.ts';
 import { ticketVariables, voidedTicket } from './ticket.ts';
 import { identityPaths } from './tls-arguments.ts';
-import { minorOf } from './versions.ts';
+import { isAtLeast, minorOf, minors } from './versions.ts';
 
 export interface RestoredMember {
   /** X.Y.Z of the command, which will also run on the data. */
@@ -13,7 +13,7 @@ export interface RestoredMember {
   readonly token: string;
   /** As in the tasks of the agent. */
   readonly folder: string;
-  /** Clients that watch from an old revision then notice the restore. 0: none. */
+  /** Clients that watch from an old revision then notice the restore. 0: none. Old patches of etcd skip none. */
   readonly revisionJump: number;
 }
 
@@ -42,11 +42,28 @@ export function restoreCommand(member: RestoredMember): RestoreCommand {
       `--initial-cluster=${name}=${peerURL}`,
       `--initial-advertise-peer-urls=${peerURL}`,
       `--initial-cluster-token=${token}`,
-      ...(revisionJump > 0 ? [`--bump-revision=${revisionJump}`, '--mark-compacted'] : []),
+      ...(revisionJump > 0 && canJump(version) ? [`--bump-revision=${revisionJump}`, '--mark-compacted'] : []),
     ],
     variables: isOld ? { ETCDCTL_API: '3' } : {},
   };
 }
+
+function canJump(version: string): boolean {
+  const minor = minorOf(version);
+  return minor === undefined || isAtLeast(version, minors[minor].revisionJumpFrom);
+}
+
+/** How the first member of a cluster got its data. */
+interface Restored {
+  readonly version: string;
+  readonly restore?: { readonly revisionJump?: number };
+}
+
+/** Adds to a message what people must do because this version leaves out the jump. */
+export const withJumpWarning = (message: string, restored: Restored | undefined): string =>
+  restored === undefined || canJump(restored.version) || restored.restore?.revisionJump === 0
+    ? message
+    : `${message} Etcd ${restored.version} cannot skip revisions, so restart the clients that watch keys.`;
 
 /** What starts the restored data for a comparison. */
 export const proofCommand = ({

@@ -23,6 +23,8 @@ interface MinorFacts {
   readonly learnersByQuorumFrom?: string;
   /** First patch with /livez on the metrics listener. /livez needs no leader. */
   readonly livezFrom: string;
+  /** First patch whose tool can skip revisions in a restore. */
+  readonly revisionJumpFrom: string;
 }
 
 export const minors: Readonly<Record<Minor, MinorFacts>> = {
@@ -33,6 +35,7 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     leavesFrom: '3.4.14',
     linearizableMemberList: false,
     livezFrom: '3.4.29',
+    revisionJumpFrom: '3.4.27',
   },
   '3.5': {
     newest: '3.5.37',
@@ -41,6 +44,7 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     leavesFrom: '3.5.32',
     linearizableMemberList: true,
     livezFrom: '3.5.11',
+    revisionJumpFrom: '3.5.10',
     learnersByQuorumFrom: '3.5.30',
   },
   '3.6': {
@@ -50,6 +54,7 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     leavesFrom: '3.6.11',
     linearizableMemberList: true,
     livezFrom: '3.6.0',
+    revisionJumpFrom: '3.6.0',
     learnersByQuorumFrom: '3.6.11',
   },
   '3.7': {
@@ -59,6 +64,7 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     leavesFrom: '3.7.3',
     linearizableMemberList: true,
     livezFrom: '3.7.0',
+    revisionJumpFrom: '3.7.0',
     learnersByQuorumFrom: '3.7.0',
   },
 };

@@ -1373,7 +1373,7 @@ spec:
                         revisionJump:
                           type: integer
                           format: int32
-                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster."
+                          description: "Number of revisions that the restored cluster skips. Clients that watch the old cluster then notice the restore, and read everything again. 0: none. Default: 1000000000, and twice as many after each earlier restore or recovery of the same cluster. Etcd before 3.4.27 skips none."
                           minimum: 0
                         auth:
                           type: string

@@ -1,6 +1,7 @@
 // Why a task on running members cannot begin. It waits where that can help, and is refused for good otherwise. Pure.
 import type { EtcdCluster, RecoveryStatus } from '../../crd/etcdcluster.ts';
 import { quorum } from '../../etcd/quorum.ts';
+import { withJumpWarning } from '../../etcd/restore.ts';
 import type { ObservedOperation } from './observed.ts';
 import { refused, waiting, type OperationProgress } from './progress.ts';
 
@@ -29,11 +30,14 @@ export function replacedData(
   data: string,
   { newClusterID }: RecoveryStatus,
 ): OperationProgress | undefined {
-  const { clusterID, plan } = status ?? {};
+  const { clusterID, plan, bootstrap } = status ?? {};
   if (newClusterID === undefined || (clusterID === newClusterID && plan?.kind !== 'Settled')) return undefined;
   const message =
     clusterID === newClusterID
-      ? `The cluster has ${data}, and the cluster ID ${newClusterID}. The PVCs of the old members stay.`
+      ? withJumpWarning(
+          `The cluster has ${data}, and the cluster ID ${newClusterID}. The PVCs of the old members stay.`,
+          bootstrap,
+        )
       : `The cluster had ${data}, and the cluster ID ${newClusterID}. Another operation has replaced it since then.`;
   return { kind: 'succeeded', reason: 'Succeeded', message };
 }

@@ -1,5 +1,5 @@
 // The progress of a RecoverQuorum, what it waits for, and why it is refused for good.
-import { describe, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { planOperation } from '../../../src/controllers/operation/plan.ts';
 import type { EtcdClusterStatus } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdOperationSpec } from '../../../src/crd/etcdoperation.ts';
@@ -147,4 +147,11 @@ describe('one that has waited for a minute', () => {
   ])('%s', (_, status, says, asked = {}) => {
     expectProgress(progress({ clusterID: 'cafe', ...status }, asked, at(0)), says);
   });
+});
+
+test('with a version that cannot skip revisions, the result says so', () => {
+  const bootstrap = { ...firstMembers, size: 1, members: ['d'], version: '3.4.23' };
+  const done = recoveries.map((each) => ({ ...each, newClusterID: 'beef' }));
+  const result = progress({ clusterID: 'beef', recoveries: done, plan: settled, bootstrap });
+  expect(result).toMatchObject({ kind: 'succeeded', message: expect.stringContaining('3.4.23') });
 });

@@ -2,6 +2,7 @@
 // creation on, so no member starts there before the data is complete.
 import { annotations } from '../../../crd/labels.ts';
 import { natureOf, type Reason } from '../../../crd/reasons.ts';
+import { withJumpWarning } from '../../../etcd/restore.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { withFullStop } from '../../../values/sentence.ts';
@@ -50,7 +51,7 @@ export interface Work {
 /** Undefined when the PVC has the data, and the Pod that restored it is deleted. */
 export const restoreData = (o: Observed, purpose: Purpose, m: Member): Verdict | undefined =>
   doWork(o, purpose, m, {
-    doing: `The PVC ${m.name} gets ${dataIn(purpose.record)}.`,
+    doing: withJumpWarning(`The PVC ${m.name} gets ${dataIn(purpose.record)}.`, purpose.record),
     done: `The PVC ${m.name} has ${dataIn(purpose.record)}.`,
     isDone: ({ latch }) => latch.restored !== undefined && latch.restored !== 'No',
     podFor(member) {
