@@ -7,7 +7,7 @@ import { firstHash, matchingHash, readyMember, type MemberCalls, type ReadyMembe
 import { namesOf } from './names.ts';
 import type { Answer, Manifest, SnapshotTask } from './task.ts';
 import { storeDatabase, verifyObject, type Stored, type TransferTools } from './transfer.ts';
-import { shorten } from './wanted.ts';
+import { mixedRecipients, shorten } from './wanted.ts';
 
 export interface Tools extends TransferTools {
   readonly etcd: MemberCalls;
@@ -31,7 +31,9 @@ export async function takeSnapshot(task: SnapshotTask, tools: Tools): Promise<An
 }
 
 function answerOf(found: Found, warnings: readonly (string | undefined)[]): Answer {
-  const warning = warnings.filter((each) => each !== undefined).join(' ');
+  const warning = [...warnings, mixedRecipients(found.manifest.object.recipients)]
+    .filter((each) => each !== undefined)
+    .join(' ');
   return { ok: true, ...found, ...(warning === '' ? {} : { warning }) };
 }
 

@@ -33,3 +33,9 @@ export const withMoreHistory = <T extends History>([newest, ...older]: readonly 
 
 /** `contains`: what comes back with the data. With `ignoreAlarms`, that can be data of a member that other members did not have. */
 export const isCorrupt = (contains: readonly string[] | undefined): boolean => contains?.includes('Corrupt') === true;
+
+/** Each key opens the snapshot alone, so the weakest one counts. The command `age` refuses to write such a file, but reads it. */
+export const mixedRecipients = (recipients: readonly string[]): string | undefined =>
+  new Set(recipients.map((recipient) => /^age1(tag)?pq1/.test(recipient))).size > 1
+    ? 'The snapshot does not resist quantum computers: `encryption.recipients` also has a classic key.'
+    : undefined;

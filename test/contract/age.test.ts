@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { zstdDecompressSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { pack } from '../../src/agent/transfer.ts';
 import { binaries } from '../../tools/build/binaries.ts';
 import { databaseFile, piecesOf } from '../support/databases.ts';
@@ -27,8 +27,8 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-test('each recipient can open the snapshot alone', async () => {
-  const identities = [await generateX25519Identity(), await generateX25519Identity()];
+test('each recipient can open the snapshot alone, also if the kinds of keys are mixed', async () => {
+  const identities = [await generateX25519Identity(), await generateX25519Identity(), await generateHybridIdentity()];
   const recipients = await Promise.all(identities.map((identity) => identityToRecipient(identity)));
   const database = databaseFile('3.6');
   async function* source(): AsyncGenerator<Buffer> {

@@ -1,7 +1,10 @@
 // Whether others can read what we encrypt: the package of age does.
 import { expect, test } from '@jest/globals';
-import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { Decrypter, generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { encrypt } from '../../../src/agent/encryption.ts';
+import { takeSnapshot } from '../../../src/agent/take-snapshot.ts';
+import { MemoryStore } from '../../support/memory-store.ts';
+import { task, toolsWith } from '../../support/snapshot-task.ts';
 
 test.each([0, 1, 65_536, 65_537, 131_072])('a stream is encrypted in whole chunks: %i bytes', async (size) => {
   const identity = await generateX25519Identity();
@@ -24,4 +27,11 @@ test('a public key with a typing error has a reason of its own', async () => {
     reason: 'InvalidRecipient',
     message: `${wrong} is no public key of age.`,
   });
+});
+
+test('a snapshot for post-quantum and classic keys together is taken, with a warning', async () => {
+  const identities = [await generateX25519Identity(), await generateHybridIdentity()];
+  const recipients = await Promise.all(identities.map((identity) => identityToRecipient(identity)));
+  const answer = await takeSnapshot({ ...task, recipients }, toolsWith(new MemoryStore()));
+  expect(answer).toMatchObject({ ok: true, warning: expect.stringContaining('`encryption.recipients`') });
 });

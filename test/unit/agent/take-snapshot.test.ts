@@ -117,6 +117,7 @@ describe('a snapshot', () => {
       expect(file.equals(await decrypter.decrypt(new Uint8Array(object)))).toBe(true);
     }
     expect(JSON.stringify(answer).length).toBeLessThan(2_000);
+    expect(answer).not.toHaveProperty('warning');
   });
 
   test('gives an answer that the kubelet keeps whole', async () => {
