@@ -1,7 +1,8 @@
 // Which snapshots a retention policy deletes. Pure, and without the current time: while no new snapshot succeeds, nothing is deleted.
 // Danger avoided: the last good snapshot is deleted, or the last one of an earlier cluster with the same name.
-import { nextAfter } from './cron.ts';
 import { durationMs } from './duration.ts';
+import { oncePerObject } from './memo.ts';
+import { periodNames, periodsIn } from './periods.ts';
 
 export interface Retention {
   /** Numbers of snapshots. */
@@ -44,24 +45,18 @@ function newestOfEachOrigin(newestFirst: readonly Taken[]): readonly Taken[] {
   return [newestFirst, verified].flatMap((some) => firstOfEach(some, ({ origin }) => origin));
 }
 
-/** When each period begins, as a cron schedule in the time zone. So a day of 23 or 25 hours is one day. */
-const periods = { hourly: '0 * * * *', daily: '0 0 * * *', weekly: '0 0 * * 1', monthly: '0 0 1 * *' } as const;
-const periodNames = ['hourly', 'daily', 'weekly', 'monthly'] as const;
-
 /** The newest snapshots, and the newest one of each of the latest hours, days, weeks and months that have one. */
 function countedBy(policy: Retention, timeZone: string, newestFirst: readonly Taken[]): readonly Taken[] {
   const hasNumbers = (['last', ...periodNames] as const).some((name) => policy[name] !== undefined);
-  if (!hasNumbers || !isTimeZone(timeZone)) return newestFirst;
+  const periodsAt = periodsIn(timeZone);
+  if (!hasNumbers || periodsAt === undefined) return newestFirst;
+  const periodsOf = oncePerObject(({ at }: Taken) => periodsAt(at));
   const ofPeriods = periodNames.flatMap((period) => {
     const count = policy[period] ?? 0;
-    const endOf = ({ at }: Taken) => nextAfter(periods[period], timeZone, at);
-    return count === 0 ? [] : firstOfEach(newestFirst, endOf).slice(0, count);
+    return count === 0 ? [] : firstOfEach(newestFirst, (one) => periodsOf(one)[period]).slice(0, count);
   });
   return [...newestFirst.slice(0, policy.last ?? 0), ...ofPeriods];
 }
-
-/** In an unknown time zone no period has an end, and all snapshots would count as one. */
-const isTimeZone = (timeZone: string): boolean => nextAfter(periods.daily, timeZone, 0) !== undefined;
 
 /** An age that is no duration deletes nothing. */
 function maxAgeMs({ maxAge }: Retention): number {

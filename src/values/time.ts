@@ -15,3 +15,19 @@ export const togetherMs = 300_000;
 /** False if the time is unknown. */
 export const isJustCreated = (creationTimestamp: string | undefined, now: number): boolean =>
   now - milliseconds(creationTimestamp ?? '') < togetherMs;
+
+/** By how many milliseconds the clocks of a time zone are ahead of UTC at a time. Undefined for an unknown zone. */
+export function offsetsIn(timeZone: string): ((at: number) => number) | undefined {
+  try {
+    const format = new Intl.DateTimeFormat('en-US', { timeZone, year: 'numeric', timeZoneName: 'longOffset' });
+    return (at) => offsetMs(format.formatToParts(at).find(({ type }) => type === 'timeZoneName')?.value ?? '');
+  } catch {
+    return undefined;
+  }
+}
+
+/** From a name such as `GMT+05:30`, or `GMT`. */
+function offsetMs(name: string): number {
+  const [, sign, hours = '0', minutes = '0'] = /([+-])(\d\d):(\d\d)/.exec(name) ?? [];
+  return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+}

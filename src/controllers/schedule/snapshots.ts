@@ -71,8 +71,9 @@ export function newestGood({ cluster, schedule, snapshots, others }: ObservedSch
 export function toDelete({ schedule: { spec }, snapshots, restoring = [] }: ObservedSchedule): readonly EtcdSnapshot[] {
   const names = expired(snapshots.filter(isComplete).map(taken), spec.retention ?? {}, spec.timeZone ?? 'UTC');
   const failures = newestFirst(snapshots.filter((snapshot) => isFailed(snapshot) && !isKept(snapshot)));
+  const byName = new Map(snapshots.map((snapshot) => [snapshot.metadata?.name, snapshot]));
   return [
-    ...names.flatMap((name) => snapshots.find(({ metadata }) => metadata?.name === name) ?? []),
+    ...names.flatMap((name) => byName.get(name) ?? []),
     ...failures.slice(spec.failedHistoryLimit).toReversed(),
   ].filter(({ metadata }) => !restoring.includes(metadata?.name ?? ''));
 }

@@ -1,0 +1,29 @@
+// Which hour, day, week or month a time belongs to, in a time zone. Pure. A cron schedule knows that too, but needs a hundred times as long.
+import { offsetsIn, rfc3339 } from './time.ts';
+
+export const periodNames = ['hourly', 'daily', 'weekly', 'monthly'] as const;
+
+/** Two times have the same value if they are in the same period. */
+export type Periods = Readonly<Record<(typeof periodNames)[number], number | string>>;
+
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+
+/** The function takes milliseconds since the epoch. Undefined for an unknown time zone. */
+export function periodsIn(timeZone: string): ((at: number) => Periods) | undefined {
+  const offsetAt = offsetsIn(timeZone);
+  if (offsetAt === undefined) return undefined;
+  return (at) => {
+    const offset = offsetAt(at);
+    const local = at + offset;
+    const day = Math.floor(local / dayMs);
+    return {
+      // Its beginning in UTC, so the hour that comes twice is two hours.
+      hourly: Math.floor(local / hourMs) * hourMs - offset,
+      daily: day,
+      // Weeks begin on Monday, and day 0 was a Thursday.
+      weekly: Math.floor((day + 3) / 7),
+      monthly: rfc3339(local).slice(0, 'YYYY-MM'.length),
+    };
+  };
+}
