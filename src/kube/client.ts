@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { KubeError } from '../errors.ts';
 import { KnownVersions } from './known-versions.ts';
-import type { Kube, List, ListOptions, Name, Patch, Scope, Subresource, WatchEvent, WatchOptions } from './kube.ts';
+import type { Kube, List, ListOptions, Name, Patch, Subresource, WatchEvent, WatchOptions } from './kube.ts';
 import { pods, type Kind, type KubeObject } from './objects.ts';
 import { collectionPath, objectPath, selectorOf, type Query } from './paths.ts';
 import { Connection, type Call, type ConnectionOptions } from './request.ts';
@@ -75,7 +75,7 @@ class Client implements Kube {
     return JSON.parse(await this.#send('get', kind, at, { method: 'GET', path: objectPath(kind, at) }));
   }
 
-  async list<T extends KubeObject>(kind: Kind<T>, options: ListOptions): Promise<List<T>> {
+  async list<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<List<T>> {
     const known = options.cached === true ? this.#versions.newest(kind) : undefined;
     const cached = known === undefined ? undefined : await this.#listCached(kind, options, known);
     if (cached !== undefined) return cached;
@@ -86,7 +86,11 @@ class Client implements Kube {
   }
 
   /** The cache has no pages. Undefined if the cache is too old. */
-  async #listCached<T extends KubeObject>(kind: Kind<T>, scope: Scope, known: string): Promise<List<T> | undefined> {
+  async #listCached<T extends KubeObject>(
+    kind: Kind<T>,
+    scope: ListOptions<T>,
+    known: string,
+  ): Promise<List<T> | undefined> {
     const notOlder = { resourceVersion: known, resourceVersionMatch: 'NotOlderThan' };
     try {
       const { items, metadata } = await this.#page(kind, scope, { ...notOlder, labelSelector: selectorOf(scope) });
@@ -99,7 +103,7 @@ class Client implements Kube {
     }
   }
 
-  async #listAll<T extends KubeObject>(kind: Kind<T>, scope: Scope): Promise<List<T>> {
+  async #listAll<T extends KubeObject>(kind: Kind<T>, scope: ListOptions<T>): Promise<List<T>> {
     const items: T[] = [];
     for (let token: string | undefined; ;) {
       const query = { limit: pageSize, labelSelector: selectorOf(scope), continue: token };
@@ -110,10 +114,11 @@ class Client implements Kube {
     }
   }
 
-  async #page<T extends KubeObject>(kind: Kind<T>, scope: Scope, query: Query): Promise<Page<T>> {
+  async #page<T extends KubeObject>(kind: Kind<T>, scope: ListOptions<T>, query: Query): Promise<Page<T>> {
     const path = collectionPath(kind, scope, query);
     const { items, metadata }: Page<T> = JSON.parse(await this.#send('list', kind, scope, { method: 'GET', path }));
-    return { items: items.map((item) => ({ apiVersion: kind.apiVersion, kind: kind.kind, ...item })), metadata };
+    const whole = items.map((item) => ({ apiVersion: kind.apiVersion, kind: kind.kind, ...item }));
+    return { items: scope.brief === undefined ? whole : whole.map(scope.brief), metadata };
   }
 
   async create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T> {

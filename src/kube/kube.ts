@@ -14,12 +14,14 @@ export interface Scope {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
-export interface ListOptions extends Scope {
+export interface ListOptions<T> extends Scope {
   /**
    * The API server is allowed to answer from its cache. The list then has every change that this process has made, or heard of. It possibly
    * lacks changes of others in the last milliseconds.
    */
   readonly cached?: boolean;
+  /** What is kept of each item. A long list comes in pages, so it is never in memory as a whole. */
+  readonly brief?: (item: T) => T;
 }
 
 export interface List<T> {
@@ -64,7 +66,7 @@ export type Subresource = 'status';
 export interface Kube {
   get<T extends KubeObject>(kind: Kind<T>, at: Name): Promise<T>;
   /** By default a consistent list: it contains every write that was answered before. All items have apiVersion and kind. */
-  list<T extends KubeObject>(kind: Kind<T>, options: ListOptions): Promise<List<T>>;
+  list<T extends KubeObject>(kind: Kind<T>, options: ListOptions<NoInfer<T>>): Promise<List<T>>;
   /** POST. Fails with AlreadyExists if the name is taken. */
   create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T>;
   /**

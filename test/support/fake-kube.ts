@@ -1,7 +1,16 @@
 // FakeKube: Kube over an apiserver in memory. A test stops the operator after any single write, makes a call fail,
 // and acts as everybody else (kubelet, users) through asOther(), which counts as nobody's write.
 import { KubeError } from '../../src/errors.ts';
-import type { Kube, List, Name, Patch, Scope, Subresource, WatchEvent, WatchOptions } from '../../src/kube/kube.ts';
+import type {
+  Kube,
+  List,
+  ListOptions,
+  Name,
+  Patch,
+  Subresource,
+  WatchEvent,
+  WatchOptions,
+} from '../../src/kube/kube.ts';
 import { pods, type Kind, type KubeObject } from '../../src/kube/objects.ts';
 import { frozen, wire } from './fake-fields.ts';
 import type { Signal } from './fake-history.ts';
@@ -137,7 +146,7 @@ export class FakeKube implements Kube {
     return this.#view.get(kind, at);
   }
 
-  list<T extends KubeObject>(kind: Kind<T>, scope: Scope): Promise<List<T>> {
+  list<T extends KubeObject>(kind: Kind<T>, scope: ListOptions<T>): Promise<List<T>> {
     return this.#view.list(kind, scope);
   }
 
@@ -230,7 +239,10 @@ function viewOf(server: FakeServer, manager: string, pass: Through): Kube {
   const whole = (object: KubeObject): Partial<Name> => wire(object.metadata ?? {});
   return {
     get: async (kind, at) => frozen(through(call('get', kind, at), () => server.get(kind, at))),
-    list: async (kind, scope) => frozen(through(call('list', kind, {}), () => server.list(kind, scope))),
+    async list<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>) {
+      const list: List<T> = frozen(through(call('list', kind, {}), () => server.list(kind, options)));
+      return options.brief === undefined ? list : { ...list, items: list.items.map(options.brief) };
+    },
     create: async (kind, object) =>
       frozen(through(call('create', kind, whole(object)), () => server.create(kind, object))),
     apply: async (kind, object, subresource) =>

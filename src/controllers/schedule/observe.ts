@@ -1,4 +1,5 @@
 // One observation of a schedule: all reads of a pass.
+import { briefSnapshot } from '../../crd/brief-snapshot.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
@@ -18,7 +19,7 @@ export async function observeSchedule(
   const { namespace, name } = at;
   const [schedule, { items }] = await Promise.all([
     orAbsent(kube.get(etcdSnapshotSchedules, at)),
-    kube.list(etcdSnapshots, { namespace }),
+    kube.list(etcdSnapshots, { namespace, brief: briefSnapshot }),
   ]);
   if (schedule === undefined || !exists(schedule)) return undefined;
   const cluster = await orAbsent(kube.get(etcdClusters, { namespace, name: schedule.spec.clusterName }));

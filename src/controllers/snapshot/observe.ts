@@ -1,4 +1,5 @@
 // One observation of a snapshot: all reads of a pass. A snapshot that is over needs only its own Pods.
+import { briefSnapshot } from '../../crd/brief-snapshot.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
@@ -111,7 +112,7 @@ async function keepsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<Keeps | unde
   if (space === undefined || kind === undefined) return 'Unknown';
   if (isEnding(space)) return 'Namespace';
   if (isEnding(kind)) return 'Kind';
-  const { items } = await kube.list(etcdSnapshots, { namespace });
+  const { items } = await kube.list(etcdSnapshots, { namespace, brief: briefSnapshot });
   return isNewest(snapshot, items) ? 'Newest' : undefined;
 }
 

@@ -4,6 +4,18 @@ import { configMaps } from '../../../src/kube/objects.ts';
 import { identity, namespace, uidOf, wide, type Tools } from './ground.ts';
 
 export function cachedListCases(tools: Tools): void {
+  test.each([false, true])('a list keeps what `brief` gives of each item: cached %s', async (cached) => {
+    const labels = { team: tools.fresh('brief').name };
+    await tools.makeMap({ a: 'long' }, labels);
+    const { items } = await tools.kube.list(configMaps, {
+      namespace,
+      labels,
+      cached,
+      brief: (map) => ({ ...map, data: {} }),
+    });
+    expect(items.map(({ kind, data }) => [kind, data])).toEqual([['ConfigMap', {}]]);
+  });
+
   test('a cached list has all that this client has just written', async () => {
     const labels = { team: tools.fresh('cached').name };
     const listed = async () => {

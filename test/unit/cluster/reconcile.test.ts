@@ -4,7 +4,6 @@ import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
 import { planCluster } from '../../../src/controllers/cluster/plan.ts';
 import { EtcdError, KubeError } from '../../../src/errors.ts';
-import type { ListOptions } from '../../../src/kube/kube.ts';
 import { claims, pods } from '../../../src/kube/objects.ts';
 import { expectWhole, untilSettled, untilTrue } from '../../support/loop-end.ts';
 import { at, Ground, Operator, type Around } from '../../support/loop.ts';
@@ -83,7 +82,7 @@ test('before a step that cannot be undone, the operator reads consistent lists',
   const ground = new Ground();
   const list = ground.kube.list.bind(ground.kube);
   let lists: string[] = [];
-  ground.kube.list = (kind, options: ListOptions) => {
+  ground.kube.list = (kind, options) => {
     if (kind === claims) lists.push(options.cached === true ? 'cached' : 'consistent');
     return list(kind, options);
   };

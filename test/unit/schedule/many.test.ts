@@ -1,10 +1,11 @@
 // With 10,000 snapshots, the work of a pass stays small for each one: nothing else runs in the operator meanwhile.
 import { afterEach, expect, jest, test } from '@jest/globals';
+import { observeSchedule } from '../../../src/controllers/schedule/observe.ts';
 import { snapshotOf } from '../../../src/controllers/schedule/snapshot-of.ts';
 import { toDelete } from '../../../src/controllers/schedule/snapshots.ts';
 import type { EtcdSnapshot } from '../../../src/crd/etcdsnapshot.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
-import { at, complete, scheduleSpec } from '../../support/schedules.ts';
+import { at, complete, ScheduleGround, Schedules, scheduleSpec } from '../../support/schedules.ts';
 
 afterEach(() => void jest.restoreAllMocks());
 
@@ -29,4 +30,13 @@ test('retention looks at each snapshot a few times, and finds its local time onc
   expect(toDelete({ now, schedule, snapshots, others: [] })).toEqual(snapshots.slice(5_000).toReversed());
   expect(conversions.mock.calls.length).toBeLessThanOrEqual(snapshots.length);
   expect(looks).toBeLessThan(20 * snapshots.length);
+});
+
+test('a pass keeps no words of complete snapshots in memory', async () => {
+  const ground = new ScheduleGround();
+  await ground.create({ immediate: true });
+  await new Schedules(ground).pass();
+  await ground.end({ ...complete, message: 'Revision 7 is in the store.' });
+  const observed = await observeSchedule({ kube: ground.kube, now: () => ground.now }, at);
+  expect(observed?.snapshots.map(({ status }) => status)).toEqual([{ ...complete, startTime: expect.any(String) }]);
 });

@@ -1,4 +1,5 @@
 // Reads after the labelled objects are known: volumes, nodes, classes, the admission policy, schedules, snapshots, and missing PVCs and Pods.
+import { briefSnapshot } from '../../../crd/brief-snapshot.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
@@ -210,7 +211,7 @@ export async function observeRestore(
   const [program, source, snapshots] = await Promise.all([
     programOf(kube, agents),
     restore && (restore.location === undefined ? findSource(kube, namespace, restore) : { location: restore.location }),
-    status && isAllLost(status) ? orUnknown(kube.list(etcdSnapshots, { namespace })) : undefined,
+    status && isAllLost(status) ? orUnknown(kube.list(etcdSnapshots, { namespace, brief: briefSnapshot })) : undefined,
   ]);
   return withoutUndefined<RestoreSource>({ program, ...source, ...(snapshots && bestOf(snapshots.items, status)) });
 }
@@ -244,7 +245,7 @@ async function findSource(kube: Kube, namespace: string, { snapshotName, schedul
     return sourceOfSnapshot(await orUnknown(kube.get(etcdSnapshots, { namespace, name: snapshotName })));
   const name = scheduleName ?? '';
   const [found, schedule] = await Promise.all([
-    orUnknown(kube.list(etcdSnapshots, { namespace, labels: { [labels.schedule]: name } })),
+    orUnknown(kube.list(etcdSnapshots, { namespace, labels: { [labels.schedule]: name }, brief: briefSnapshot })),
     orUnknown(kube.get(etcdSnapshotSchedules, { namespace, name })),
   ]);
   return sourceOfSchedule(found?.items ?? [], schedule);

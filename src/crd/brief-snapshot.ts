@@ -1,0 +1,10 @@
+// An EtcdSnapshot in a list. A namespace can have 10,000, and several passes list them at once. Whole, they do not fit into the memory. Pure.
+import type { EtcdSnapshot } from './etcdsnapshot.ts';
+
+/** Of a complete snapshot, only what a choice among many needs. The others are few, and stay whole. */
+export function briefSnapshot(snapshot: EtcdSnapshot): EtcdSnapshot {
+  if (snapshot.status?.result !== 'Succeeded') return snapshot;
+  const { managedFields: _, ...metadata } = snapshot.metadata ?? {};
+  const { conditions: __, message: ___, uri: ____, sha256: _____, ...status } = snapshot.status;
+  return { metadata, spec: snapshot.spec, status };
+}
