@@ -32,7 +32,8 @@ export async function compareRestored(task: CompareTask, tools: CompareTools): P
 async function askHash(peerURL: string, revision: string): Promise<string> {
   const body = `{"revision":${revision}}`;
   const headers = { 'Content-Type': 'application/json', 'Content-Length': body.length };
-  const asked = request(new URL('/members/hashkv', peerURL), { method: 'GET', headers }).end(body);
+  // Not Node's global agent: that one can lead to the proxy for the store.
+  const asked = request(new URL('/members/hashkv', peerURL), { method: 'GET', headers, agent: false }).end(body);
   const [answer]: IncomingMessage[] = await once(asked, 'response');
   return answer === undefined ? '' : text(answer);
 }

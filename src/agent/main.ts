@@ -55,6 +55,7 @@ async function performWithStore(
   return takeSnapshot(task, {
     ...tools,
     etcd: createEtcd({ findIdentity }),
+    connectMs: 30_000,
     openSnapshot: snapshotOpener(findIdentity),
     partMs: 600_000,
     now: Date.now,

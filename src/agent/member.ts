@@ -1,5 +1,6 @@
 // Whether this member can give a snapshot, and the hash of its keys.
-import { EtcdError } from '../errors.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import { EtcdError, type EtcdCode } from '../errors.ts';
 import { endpointOf } from '../etcd/endpoint.ts';
 import type { DataHash, Endpoint, Etcd, Status } from '../etcd/etcd.ts';
 import { readingMs } from '../etcd/snapshot.ts';
@@ -16,10 +17,16 @@ export interface ReadyMember {
   readonly needsHash: boolean;
 }
 
-export async function readyMember(etcd: MemberCalls, task: SnapshotTask): Promise<ReadyMember> {
+export interface MemberTools {
+  readonly etcd: MemberCalls;
+  /** How long the first call waits for a connection, in milliseconds. The proxy of a mesh can start later than the agent. */
+  readonly connectMs: number;
+}
+
+export async function readyMember(tools: MemberTools, task: SnapshotTask): Promise<ReadyMember> {
   const { member, cluster, ignoreAlarms } = task;
   const at = endpointOf({ ...member, clusterID: cluster.id, memberID: member.id });
-  const status = await etcd.status(at);
+  const status = await firstStatus(tools, at);
   const { isLearner, leader, downgradeTo, alarms } = status;
   if (isLearner || leader === 0n) {
     throw new Failure('MemberChanged', `The member ${member.name} ${isLearner ? 'is a learner' : 'knows no leader'}.`);
@@ -31,6 +38,21 @@ export async function readyMember(etcd: MemberCalls, task: SnapshotTask): Promis
     throw new Failure('HeldByCorrupt', 'Etcd has the alarm CORRUPT: the data of its members differs.');
   }
   return { at, status, needsHash: task.verify === 'Restore' };
+}
+
+const notConnected: readonly EtcdCode[] = ['Unavailable', 'ConnectionRefused', 'ConnectionEnded', 'DeadlineExceeded'];
+
+async function firstStatus({ etcd, connectMs }: MemberTools, at: Endpoint): Promise<Status> {
+  const end = performance.now() + connectMs;
+  for (;;) {
+    try {
+      return await etcd.status(at);
+    } catch (error) {
+      const waits = error instanceof EtcdError && notConnected.includes(error.code) && performance.now() < end;
+      if (!waits) throw error;
+      await delay(250);
+    }
+  }
 }
 
 /** A member answers no client while it computes the hash: about 3 s for each GB. A leader can lose its leadership by that. */

@@ -3,14 +3,13 @@ import { rfc3339 } from '../values/time.ts';
 import type { Database } from './check-stream.ts';
 import { afterEarlierAttempts } from './earlier-attempts.ts';
 import { writeManifest, type Found } from './manifest.ts';
-import { firstHash, matchingHash, readyMember, type MemberCalls, type ReadyMember } from './member.ts';
+import { firstHash, matchingHash, readyMember, type MemberTools, type ReadyMember } from './member.ts';
 import { namesOf } from './names.ts';
 import type { Answer, Manifest, SnapshotTask } from './task.ts';
 import { storeDatabase, verifyObject, type Stored, type TransferTools } from './transfer.ts';
 import { mixedRecipients, shorten } from './wanted.ts';
 
-export interface Tools extends TransferTools {
-  readonly etcd: MemberCalls;
+export interface Tools extends TransferTools, MemberTools {
   /** Milliseconds since the epoch. */
   readonly now: () => number;
 }
@@ -20,7 +19,7 @@ export async function takeSnapshot(task: SnapshotTask, tools: Tools): Promise<An
   const names = namesOf(task);
   const earlier = await afterEarlierAttempts(task, store);
   if (earlier.finished !== undefined) return answerOf(earlier.finished, []);
-  const member = await readyMember(etcd, task);
+  const member = await readyMember(tools, task);
   const first = await firstHash(etcd, member);
   const { database, object } = await storeDatabase(task, tools, member, names.data);
   const { warning, ...hash } = await matchingHash(etcd, member, first, database.contents);

@@ -80,7 +80,7 @@ export function restoreContract(minor: Minor): void {
           startTime: '2026-12-18T03:00:00Z',
           earliestTime: '2026-12-18T03:00:00Z',
         },
-        { ...tools, etcd: ground.etcd, openSnapshot: snapshotOpener(), now: Date.now, partMs: 20_000 },
+        { ...tools, etcd: ground.etcd, openSnapshot: snapshotOpener(), now: Date.now, connectMs: 0, partMs: 20_000 },
       );
       if (!answer.ok || answer.manifest === undefined) throw new Error(JSON.stringify(answer));
       return { manifest: answer.manifest, manifestName: answer.manifestName ?? '' };

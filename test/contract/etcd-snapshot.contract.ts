@@ -62,6 +62,7 @@ export function snapshotContract(minor: Minor): void {
       now: Date.now,
       progress: () => undefined,
       stopping: new AbortController().signal,
+      connectMs: 0,
       silenceMs: 20_000,
       partMs: 20_000,
     });

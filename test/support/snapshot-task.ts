@@ -51,6 +51,7 @@ export const toolsWith = (store: Store): Tools => ({
   now: () => Date.parse('2026-12-18T03:04:05Z'),
   progress: () => undefined,
   stopping: new AbortController().signal,
+  connectMs: 0,
   silenceMs: 60_000,
   partMs: 60_000,
 });

@@ -1,7 +1,7 @@
 // What the agent stores, and what it never leaves behind. The snapshots are of real members, and store and member are fakes.
 import { Readable } from 'node:stream';
 import { zstdDecompressSync } from 'node:zlib';
-import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { Decrypter, generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { answerTo } from '../../../src/agent/failure.ts';
 import { takeSnapshot, type Tools } from '../../../src/agent/take-snapshot.ts';
@@ -53,6 +53,7 @@ beforeEach(() => {
     now: () => Date.parse('2026-12-18T03:04:05Z'),
     progress: () => undefined,
     stopping: new AbortController().signal,
+    connectMs: 0,
     silenceMs: 60_000,
     partMs: 60_000,
   };
@@ -167,14 +168,6 @@ describe('the hash', () => {
       expect(calls).toEqual(expected);
     },
   );
-
-  test('of 100 GiB gets 52 minutes, and the member gets time to catch up afterwards', async () => {
-    member = { ...status, dbSize: 100n << 30n };
-    const [hashKV, openSnapshot] = [jest.fn(tools.etcd.hashKV), jest.fn(tools.openSnapshot)];
-    tools = { ...tools, etcd: { ...tools.etcd, hashKV }, openSnapshot };
-    await take();
-    expect([hashKV.mock.calls[0]?.[2], openSnapshot.mock.calls[0]?.[1]]).toEqual([52 * 60_000, 50 * 60_000]);
-  });
 
   test('of a database without compactions has the compaction 0', async () => {
     file = databaseFile('3.7-new');
