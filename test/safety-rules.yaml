@@ -1,5 +1,8 @@
 # Safety rules, below the file of tests that fails without them. Those that simulated clusters prove are in test/worlds/saboteurs.
 # To add one: remove its condition from the code, see the file fail, and write a line. See docs/proofs.md.
+test/unit/agent-pods/settings.test.ts:
+  - no Service sends clients to a Pod beside the members
+  - a restore binds its volume only where the member can run
 test/unit/agent/compare-restored.test.ts:
   - the restored data is compared by its hash
   - nothing chooses a snapshot with other data by itself

@@ -42,6 +42,10 @@ rules:
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [get]
+  # Agents also get the pull Secrets of their ServiceAccount. Without this right, they get these only if they have no others.
+  - apiGroups: ['']
+    resources: [serviceaccounts]
+    verbs: [get]
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, list, watch, create, patch, delete]

@@ -1,54 +1,75 @@
 // The container of an agent: the image of the operator, with a task. Only this container has the credentials of the store. Pure.
-import type { V1Container, V1ResourceRequirements, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
+import type { V1Container, V1EnvVar, V1ResourceRequirements, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import { caFolder, credentialsFolder, taskVariable, volumeFolder, type Task } from '../agent/task.ts';
 import type { AgentSettings } from '../crd/backup.ts';
 import type { Destination } from '../crd/destination.ts';
-import type { EtcdClusterSpec } from '../crd/etcdcluster.ts';
 import type { Raw } from '../kube/objects.ts';
+import { isBelow } from '../values/quantity.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import { containerSecurity } from '../crd/pod-security.ts';
+import type { AgentSpec } from './agent-spec.ts';
 
 /** How to run an agent: as this very operator runs. */
 export interface Program {
   readonly image: string;
   readonly pullPolicy?: string;
   readonly command: readonly string[];
-  /** Names of Secrets in the namespace of the Pod. */
+  /** Names of Secrets that the namespace of the agent possibly has. */
   readonly pullSecrets: readonly string[];
 }
 
 export interface AgentContainerInput {
   readonly name: string;
   readonly program: Program;
-  readonly settings: AgentSettings;
-  /** Absent if the cluster no longer exists. */
-  readonly spec?: EtcdClusterSpec | undefined;
+  readonly spec: AgentSpec;
   readonly task: Task;
   readonly mounts: readonly V1VolumeMount[];
 }
 
 export const agentContainerOf = (input: AgentContainerInput): Raw<V1Container> => {
-  const { name, program, settings, spec, task, mounts } = input;
+  const { name, program, spec, task, mounts } = input;
+  const settings = spec.backup?.agent ?? {};
   return withoutUndefined<Raw<V1Container>>({
     name,
     image: program.image,
     imagePullPolicy: program.pullPolicy,
     command: [...program.command],
-    env: [{ name: taskVariable, value: JSON.stringify(task) }],
+    env: variablesOf(settings, task),
     resources: resourcesOf(settings),
     volumeMounts: [...mounts],
     terminationMessagePolicy: 'FallbackToLogsOnError',
-    securityContext: containerSecurity(spec ?? {}),
+    securityContext: containerSecurity(spec),
   });
 };
 
-/** The API server also takes numbers. */
-const resourcesOf = ({ resources }: AgentSettings): V1ResourceRequirements =>
-  withoutUndefined<V1ResourceRequirements>({
-    requests: texts(resources?.requests) ?? { cpu: '100m', memory: '128Mi' },
-    limits: texts(resources?.limits) ?? { memory: '256Mi' },
-  });
+/** The variables of the user are for the store. A Secret that is missing there must not hold up the recovery of a lost quorum. */
+function variablesOf({ env = [] }: AgentSettings, task: Task): Raw<V1EnvVar>[] {
+  // The kubelet would replace `$(NAME)` and `$$`, for example in a prefix.
+  const value = JSON.stringify(task).replaceAll('$', String.raw`\u0024`);
+  const given = 'destination' in task ? env.filter(({ name }) => name !== taskVariable) : [];
+  return [{ name: taskVariable, value }, ...given];
+}
 
+/** Kubernetes refuses a limit below its request. So a default follows what the user has set, and a limit follows a request of the user. */
+function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements {
+  const limits = texts(resources.limits) ?? { memory: '256Mi' };
+  const requests = texts(resources.requests) ?? bounded({ cpu: '100m', memory: '128Mi' }, limits, isAbove);
+  return { requests, limits: bounded(limits, requests, isBelow) };
+}
+
+type Amounts = Readonly<Record<string, string>>;
+
+const isAbove = (amount: string, other: string): boolean => isBelow(other, amount);
+
+const bounded = (amounts: Amounts, bounds: Amounts, isBeyond: typeof isAbove): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(amounts).map(([name, amount]) => {
+      const bound = bounds[name] ?? amount;
+      return [name, isBeyond(amount, bound) ? bound : amount];
+    }),
+  );
+
+/** The API server also takes numbers. */
 const texts = (amounts: Record<string, string | number> | undefined): Record<string, string> | undefined =>
   amounts && Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
 

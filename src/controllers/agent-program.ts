@@ -12,17 +12,19 @@ export interface AgentSource {
   readonly image?: string;
   /** Runs an agent in the image of `ownPod`. */
   readonly command: readonly string[];
+  /** Those for the image of etcd. Agents also get those of `ownPod`. */
   readonly pullSecrets: readonly string[];
 }
 
 /** Undefined if the operator does not know its own image. */
 export async function programOf(
   kube: Kube,
-  { ownPod, image, command, pullSecrets }: AgentSource,
+  { ownPod, image, command, pullSecrets: forEtcd }: AgentSource,
 ): Promise<Program | undefined> {
-  if (image !== undefined) return { image, command: releasedCommand, pullSecrets };
   const pod = ownPod === undefined ? undefined : await orUnknown(kube.get(pods, ownPod));
-  const containers = pod?.spec?.containers ?? [];
+  const { containers = [], imagePullSecrets = [] } = pod?.spec ?? {};
+  const pullSecrets = [...forEtcd, ...imagePullSecrets.flatMap(({ name }) => name ?? [])];
+  if (image !== undefined) return { image, command: releasedCommand, pullSecrets };
   const own = containers.find(({ name }) => name === operatorContainer) ?? containers[0];
   if (own?.image === undefined) return undefined;
   return withoutUndefined<Program>({ image: own.image, pullPolicy: own.imagePullPolicy, command, pullSecrets });

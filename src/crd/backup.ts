@@ -1,5 +1,5 @@
 // The schema of `spec.backup` of an EtcdCluster: what all its snapshots share, unless a snapshot says otherwise.
-import type { V1Toleration } from '@kubernetes/client-node';
+import type { V1EnvVarSource, V1Toleration } from '@kubernetes/client-node';
 import { Type, type Static } from '@sinclair/typebox';
 import type { Raw } from '../kube/objects.ts';
 import { destination } from './destination.ts';
@@ -20,7 +20,22 @@ export const encryption = object('Who can open the snapshots.', {
   ),
 });
 
-const agent = object('The Pods that write and delete snapshots.', {
+const variable = object(
+  'A variable, as in a container.',
+  {
+    name: text('Name of the variable.', {
+      minLength: 1,
+      rules: [{ rule: "self != 'ETCD_OPERATOR_TASK'", message: messages.agentVariable }],
+    }),
+    value: Type.Optional(text('The value. Kubernetes replaces $(NAME) by an earlier variable.', { maxLength: 16384 })),
+    valueFrom: Type.Optional(
+      opaque<Raw<V1EnvVarSource>>('Where the value is, as in a container. Use secretKeyRef if it has a password.'),
+    ),
+  },
+  { rules: [{ rule: "!has(self.valueFrom) || !has(self.value) || self.value == ''", message: messages.agentValue }] },
+);
+
+const agent = object('The Pods that save, restore and delete snapshots.', {
   serviceAccountName: Type.Optional(
     text(
       'ServiceAccount with the cloud identity for the store. The Pods get no token for Kubernetes. Default: default.',
@@ -28,16 +43,26 @@ const agent = object('The Pods that write and delete snapshots.', {
   ),
   resources: Type.Optional(
     object(
-      'CPU and memory, as in a container. Default: requests of 100m CPU and 128Mi memory, a limit of 256Mi memory.',
+      'CPU and memory, as in a container. Default: requests of 100m CPU and 128Mi memory, a limit of 256Mi memory. A limit is raised to its request.',
       {
         requests: Type.Optional(quantities('CPU and memory that Kubernetes reserves.')),
         limits: Type.Optional(quantities('CPU and memory that the Pod cannot exceed.')),
       },
     ),
   ),
-  nodeSelector: Type.Optional(strings('Labels that nodes must have. At most 64. Default: none.')),
+  env: Type.Optional(
+    list('Variables of the containers that use the store, such as HTTPS_PROXY. At most 64.', variable, 64, ['name']),
+  ),
+  nodeSelector: Type.Optional(strings('Labels that nodes must have, except for a restore. At most 64. Default: none.')),
   tolerations: Type.Optional(
-    list('Taints that the Pods tolerate. At most 64.', opaque<Raw<V1Toleration>>('A toleration, as in a Pod.'), 64),
+    list(
+      'Taints that the Pods tolerate besides those in pod.tolerations, except for a restore. At most 64.',
+      opaque<Raw<V1Toleration>>('A toleration, as in a Pod.'),
+      64,
+    ),
+  ),
+  priorityClassName: Type.Optional(
+    text('PriorityClass of the Pods, except for a restore. Empty: none. Default: pod.priorityClassName.'),
   ),
   labels: Type.Optional(
     labels('More labels of the Pods.', { reserved: messages.agentLabels, form: messages.agentLabelForm }),

@@ -123,6 +123,8 @@ export const messages = {
   agentLabelForm: labelForm('backup.agent.labels'),
   agentAnnotations: annotationsReserved('backup.agent.annotations'),
   agentAnnotationForm: annotationForm('backup.agent.annotations'),
+  agentVariable: 'the variable ETCD_OPERATOR_TASK belongs to the operator: remove it from backup.agent.env',
+  agentValue: 'a variable in backup.agent.env must have either value or valueFrom',
   snapshotName: 'the name of an EtcdSnapshot must have at most 63 characters',
   snapshotTimeout: 'timeout must be a whole number of s, m or h, such as 90m or 2h',
   snapshotCluster: 'clusterName cannot change after the snapshot is complete: create another EtcdSnapshot',

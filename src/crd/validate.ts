@@ -1,7 +1,7 @@
 // What can be wrong with a spec that the API server has accepted. Pure. Every other mistake is refused by the CRD alone.
 import { refusedTarget } from '../etcd/upgrade-path.ts';
 import { minorOf, unsupportedVersion } from '../etcd/versions.ts';
-import { parseQuantity } from '../values/quantity.ts';
+import { isBelow, parseQuantity } from '../values/quantity.ts';
 import { hasValidAddress } from '../values/server-name.ts';
 import type { EtcdClusterSpec } from './etcdcluster.ts';
 import { limitBelowRequest, memoryUnit, messages, noQuantity, tooOld } from './messages.ts';
@@ -65,11 +65,6 @@ const isUnreadable = (amount: string | undefined): boolean =>
   amount !== undefined && parseQuantity(amount) === undefined;
 
 const isTiny = (amount: string | undefined): boolean => isBelow(amount, '1Mi');
-
-function isBelow(amount = '', other = ''): boolean {
-  const [a, b] = [parseQuantity(amount), parseQuantity(other)];
-  return a !== undefined && b !== undefined && a < b;
-}
 
 function windowProblems({ maintenance }: EtcdClusterSpec): string[] {
   const windows = maintenance?.windows ?? [];

@@ -12,6 +12,7 @@ import type {
   V1PodDisruptionBudget,
   V1Secret,
   V1Service,
+  V1ServiceAccount,
   V1StorageClass,
   V1ValidatingAdmissionPolicy,
   V1ValidatingAdmissionPolicyBinding,
@@ -36,6 +37,7 @@ export type ConfigMap = Raw<V1ConfigMap>;
 /** The values are base64. */
 export type Secret = Raw<V1Secret>;
 export type Service = Raw<V1Service>;
+export type ServiceAccount = Raw<V1ServiceAccount>;
 export type Budget = Raw<V1PodDisruptionBudget>;
 export type Node = Raw<V1Node>;
 export type Namespace = Raw<V1Namespace>;
@@ -85,6 +87,13 @@ export const configMaps: Kind<ConfigMap> = {
 };
 
 export const secrets: Kind<Secret> = { apiVersion: 'v1', kind: 'Secret', plural: 'secrets', namespaced: true };
+export const serviceAccounts: Kind<ServiceAccount> = {
+  apiVersion: 'v1',
+  kind: 'ServiceAccount',
+  plural: 'serviceaccounts',
+  namespaced: true,
+};
+
 export const services: Kind<Service> = { apiVersion: 'v1', kind: 'Service', plural: 'services', namespaced: true };
 export const budgets: Kind<Budget> = {
   apiVersion: 'policy/v1',

@@ -18,6 +18,12 @@ export function wholeQuantity(quantity: string | number): number | undefined {
   return parsed === undefined ? undefined : Number(divideUp(parsed, billion));
 }
 
+/** False if one of them is no quantity. */
+export function isBelow(amount = '', other = ''): boolean {
+  const [a, b] = [parseQuantity(amount), parseQuantity(other)];
+  return a !== undefined && b !== undefined && a < b;
+}
+
 const form = /^([+-]?)(\d*)(?:\.(\d*))?([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d{1,2})?$/;
 const billion = 1_000_000_000n;
 

@@ -103,6 +103,7 @@ describe('the ServiceAccount', () => {
     ['etcdoperator.dev/etcdsnapshotschedules', ['get', 'list', 'watch']],
     ['etcdoperator.dev/etcdsnapshotschedules/status', ['patch']],
     ['/namespaces', ['get']],
+    ['/serviceaccounts', ['get']],
     ['/pods', ['get', 'list', 'watch', 'create', 'patch', 'delete']],
     ['/pods/eviction', ['create']],
     ['/pods/status', ['patch']],

@@ -19,7 +19,9 @@ const agent = [
   'src/agent/task.ts',
   'src/agent/names.ts',
   'src/agent/wanted.ts',
-  ...['answer', 'container', 'program'].map((name) => `src/controllers/agent-${name}.ts`),
+  ...['answer', 'container', 'create', 'pod', 'program', 'spec', 'state'].map(
+    (name) => `src/controllers/agent-${name}.ts`,
+  ),
 ];
 const records = [...objects, ...agent, 'src/process', `${cluster}/desired`, `${cluster}/observed`];
 const decisions = [...records, `${cluster}/assess`, `${cluster}/steps`, `${cluster}/gates`];
@@ -46,8 +48,8 @@ const zones: Readonly<Record<string, Zone>> = {
   [`${cluster}/rules`]: { imports: decisions, pure: true },
   [`${cluster}/plan.ts`]: { imports: [...decisions, `${cluster}/rules`], pure: true },
   [`${cluster}/report`]: { imports: [...decisions, `${cluster}/rules`, `${cluster}/plan.ts`], pure: true },
-  [`${snapshot}/assess`]: { imports: [...ofSnapshots, `${snapshot}/observed.ts`], pure: true },
   [`${snapshot}/desired`]: { imports: [...ofSnapshots, `${snapshot}/observed.ts`], pure: true },
+  [`${snapshot}/assess`]: { imports: [...ofSnapshots, `${snapshot}/observed.ts`, `${snapshot}/desired`], pure: true },
   [`${snapshot}/rules`]: { imports: [...ofSnapshots, snapshot], pure: true },
   'src/explain': {
     imports: [...decisions, 'src/version.ts', `${cluster}/rules`, `${cluster}/plan.ts`, `${cluster}/report`],

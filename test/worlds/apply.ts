@@ -135,6 +135,7 @@ const changes: {
   ChangeImage: ({ image }, m, w) =>
     m.pod === 'none' ? {} : { pod: 'pulling', outdated: 'no', serves: 'no', image: versionIn(image), ...faultOf(w, m) },
   CreateImagePod: (_, m) => (m.pod === 'none' ? {} : { tried: true }),
+  StopImagePod: () => ({}),
   DeleteImagePod: () => ({ tried: false }),
   // From now on, it belongs to nobody.
   ReleasePod: () => ({ pod: 'none' }),

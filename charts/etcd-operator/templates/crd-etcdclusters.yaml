@@ -1118,7 +1118,7 @@ spec:
                       required:
                         - recipients
                     agent:
-                      description: The Pods that write and delete snapshots.
+                      description: The Pods that save, restore and delete snapshots.
                       type: object
                       properties:
                         serviceAccountName:
@@ -1126,7 +1126,7 @@ spec:
                           maxLength: 253
                           description: "ServiceAccount with the cloud identity for the store. The Pods get no token for Kubernetes. Default: default."
                         resources:
-                          description: "CPU and memory, as in a container. Default: requests of 100m CPU and 128Mi memory, a limit of 256Mi memory."
+                          description: "CPU and memory, as in a container. Default: requests of 100m CPU and 128Mi memory, a limit of 256Mi memory. A limit is raised to its request."
                           type: object
                           properties:
                             requests:
@@ -1145,22 +1145,58 @@ spec:
                                 minimum: 0
                               maxProperties: 16
                               description: CPU and memory that the Pod cannot exceed.
+                        env:
+                          type: array
+                          maxItems: 64
+                          description: Variables of the containers that use the store, such as HTTPS_PROXY. At most 64.
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            description: A variable, as in a container.
+                            x-kubernetes-validations:
+                              - rule: "!has(self.valueFrom) || !has(self.value) || self.value == ''"
+                                message: a variable in backup.agent.env must have either value or valueFrom
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 253
+                                description: Name of the variable.
+                                minLength: 1
+                                x-kubernetes-validations:
+                                  - rule: self != 'ETCD_OPERATOR_TASK'
+                                    message: "the variable ETCD_OPERATOR_TASK belongs to the operator: remove it from backup.agent.env"
+                              value:
+                                type: string
+                                maxLength: 16384
+                                description: The value. Kubernetes replaces $(NAME) by an earlier variable.
+                              valueFrom:
+                                type: object
+                                x-kubernetes-preserve-unknown-fields: true
+                                description: Where the value is, as in a container. Use secretKeyRef if it has a password.
+                            required:
+                              - name
                         nodeSelector:
                           type: object
                           additionalProperties:
                             type: string
                             maxLength: 4096
                           maxProperties: 64
-                          description: "Labels that nodes must have. At most 64. Default: none."
+                          description: "Labels that nodes must have, except for a restore. At most 64. Default: none."
                         tolerations:
                           type: array
                           maxItems: 64
-                          description: Taints that the Pods tolerate. At most 64.
+                          description: Taints that the Pods tolerate besides those in pod.tolerations, except for a restore. At most 64.
                           x-kubernetes-list-type: atomic
                           items:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                             description: A toleration, as in a Pod.
+                        priorityClassName:
+                          type: string
+                          maxLength: 253
+                          description: "PriorityClass of the Pods, except for a restore. Empty: none. Default: pod.priorityClassName."
                         labels:
                           type: object
                           additionalProperties:

@@ -1,11 +1,14 @@
-// The writes besides the status: our finalizer, and the Pods of agents.
+// The writes besides the status: our finalizer, the Pods of agents, and their settings.
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { snapshotFinalizer } from '../../crd/labels.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { isRefusal } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { pods } from '../../kube/objects.ts';
+import { configMaps, pods } from '../../kube/objects.ts';
+import { createAgentPod } from '../agent-create.ts';
 import type { Writer } from '../status.ts';
+import { settingsAt } from './desired/kept-settings.ts';
 import { createIdentity, issueIdentity } from './identity.ts';
 import type { SnapshotPlan, SnapshotStep } from './progress.ts';
 
@@ -23,6 +26,8 @@ export async function actOnSnapshot(
 
 const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotStep): Promise<unknown> => {
   if (step.kind === 'CreateAgent') return createAgent(kube, step);
+  if (step.kind === 'KeepSettings') return keepSettings(kube, snapshot, step);
+  if (step.kind === 'ForgetSettings') return forgetSettings(kube, snapshot, step.uid);
   if (step.kind === 'SetFinalizer') return setFinalizer(kube, snapshot, step.present);
   const namespace = snapshot.metadata?.namespace ?? '';
   return orAbsent(kube.delete(pods, { namespace, name: step.name }, step.uid));
@@ -33,12 +38,38 @@ const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotS
  */
 async function createAgent(
   kube: Kube,
-  { pod, certificate }: Extract<SnapshotStep, { kind: 'CreateAgent' }>,
+  { pod, ifRefused, certificate }: Extract<SnapshotStep, { kind: 'CreateAgent' }>,
 ): Promise<void> {
   const namespace = pod.metadata?.namespace ?? '';
   const identity = certificate === undefined ? undefined : await issueIdentity(kube, namespace, certificate);
-  const created = await kube.create(pods, pod);
+  const created = await createAgentPod(kube, pod).catch((error: unknown) => {
+    if (ifRefused === undefined || !isRefusal(error)) throw error;
+    return createAgentPod(kube, ifRefused);
+  });
   if (identity !== undefined) await createIdentity(kube, created, identity);
+}
+
+/** A quota or a policy that refuses the ConfigMap stops no snapshot. */
+async function keepSettings(
+  kube: Kube,
+  snapshot: EtcdSnapshot,
+  { kept, uid }: Extract<SnapshotStep, { kind: 'KeepSettings' }>,
+): Promise<void> {
+  try {
+    if (uid === undefined) await kube.create(configMaps, kept);
+    else await kube.patch(configMaps, settingsAt(snapshot), { metadata: { ...kept.metadata, uid }, data: kept.data });
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+  }
+}
+
+/** Reads after the end of this EtcdSnapshot: of two that end together, the later one then finds no other. */
+async function forgetSettings(kube: Kube, snapshot: EtcdSnapshot, uid: string): Promise<void> {
+  const at = settingsAt(snapshot);
+  const { items } = await kube.list(etcdSnapshots, { namespace: at.namespace });
+  const others = items.filter(({ metadata }) => metadata?.uid !== snapshot.metadata?.uid);
+  if (others.some(({ spec }) => spec.clusterName === snapshot.spec.clusterName)) return;
+  await orAbsent(kube.delete(configMaps, at, uid));
 }
 
 function setFinalizer(kube: Kube, { metadata }: EtcdSnapshot, present: boolean): Promise<unknown> {

@@ -2,7 +2,8 @@
 import { labels } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { KubeError } from '../../errors.ts';
-import type { Kube } from '../../kube/kube.ts';
+import { orAbsent } from '../../kube/absent.ts';
+import type { Kube, Name } from '../../kube/kube.ts';
 import { pods, secrets, type Pod } from '../../kube/objects.ts';
 import { earlierMs } from '../../pki/authority.ts';
 import { issueLeaf } from '../../pki/issue.ts';
@@ -35,12 +36,13 @@ export async function issueIdentity(
   return encode({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': decode(own?.data, 'ca.crt') });
 }
 
-export function createIdentity(
+export async function createIdentity(
   kube: Kube,
   { metadata }: Pod,
   data: Readonly<Record<string, string>>,
 ): Promise<unknown> {
-  const { namespace = '', name = '', uid = '', labels: inherited } = metadata ?? {};
+  const { namespace = '', name = '', uid = '', labels: inherited, annotations = {} } = metadata ?? {};
+  await deleteEarlier(kube, { namespace, name });
   return kube.create(secrets, {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -49,8 +51,17 @@ export function createIdentity(
       name,
       namespace,
       labels: { ...inherited, [labels.managedBy]: 'etcd-operator' },
+      annotations,
       ownerReferences: [{ apiVersion: pods.apiVersion, kind: pods.kind, name, uid }],
     },
     data,
   });
+}
+
+/** The Secret of an earlier Pod with this name can still exist. Kubernetes is about to delete that one. */
+async function deleteEarlier(kube: Kube, at: Name): Promise<void> {
+  const earlier = await orAbsent(kube.get(secrets, at));
+  const { uid = '', ownerReferences: owners = [] } = earlier?.metadata ?? {};
+  if (owners.some(({ kind, name }) => kind === pods.kind && name === at.name))
+    await orAbsent(kube.delete(secrets, at, uid));
 }

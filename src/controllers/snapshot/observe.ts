@@ -7,12 +7,14 @@ import { annotations, inQuorumGate, labels } from '../../crd/labels.ts';
 import { KubeError } from '../../errors.ts';
 import { isNamespaceEnding, orAbsent, orUnknown } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
-import { condition, definitions, namespaces, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
+import { condition, configMaps, definitions, namespaces, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { agentContainer } from '../../agent/task.ts';
 import type { PassSources } from '../passes.ts';
 import { agentSeen } from './assess/agent-seen.ts';
 import { programOf, type AgentSource } from '../agent-program.ts';
+import { containerAtWork } from '../agent-state.ts';
+import { settingsAt } from './desired/kept-settings.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
 import { deletesData, isBeingDeleted, isNewest, isOver } from './assess/state.ts';
 
@@ -37,7 +39,17 @@ export async function observeSnapshot(
   const members = cluster === undefined ? [] : await membersOf(kube, cluster);
   const program = await programOf(kube, sources.agents);
   const keeps = deletesData(snapshot) ? await keepsOf(kube, snapshot) : undefined;
-  return withoutUndefined<ObservedSnapshot>({ now: now(), snapshot, agents, cluster, members, program, keeps });
+  const keptSettings = await orUnknown(kube.get(configMaps, settingsAt(snapshot)));
+  return withoutUndefined<ObservedSnapshot>({
+    now: now(),
+    snapshot,
+    agents,
+    cluster,
+    keptSettings,
+    members,
+    program,
+    keeps,
+  });
 }
 
 async function agentsOf(kube: Kube, { metadata }: EtcdSnapshot): Promise<readonly AgentSeen[]> {
@@ -47,11 +59,11 @@ async function agentsOf(kube: Kube, { metadata }: EtcdSnapshot): Promise<readonl
 }
 
 /** The progress. The agent writes a line every few seconds. */
-async function lastLine(kube: Kube, { metadata, status }: Pod): Promise<string> {
-  if (status?.phase !== 'Running') return '';
-  const at = { namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' };
+async function lastLine(kube: Kube, pod: Pod): Promise<string> {
+  if (containerAtWork(pod, [agentContainer])?.state?.running === undefined) return '';
+  const { namespace = '', name = '' } = pod.metadata ?? {};
   try {
-    return await kube.log(at, agentContainer, 1);
+    return await kube.log({ namespace, name }, agentContainer, 1);
   } catch (error) {
     // Only the progress is unknown then: the kubelet of the node does not answer, for example.
     if (error instanceof KubeError) return '';

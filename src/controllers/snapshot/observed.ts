@@ -2,7 +2,9 @@
 import type { Answer } from '../../agent/task.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import type { ConfigMap } from '../../kube/objects.ts';
 import type { Program } from '../agent-container.ts';
+import type { Wait } from '../agent-state.ts';
 
 export interface ObservedSnapshot {
   /** Milliseconds since the epoch: the only clock of a decision. */
@@ -12,6 +14,8 @@ export interface ObservedSnapshot {
   readonly agents: readonly AgentSeen[];
   /** Absent if it does not exist. */
   readonly cluster?: EtcdCluster;
+  /** The settings of the agents for the time after the cluster. */
+  readonly keptSettings?: ConfigMap;
   /** Healthy voters that can be asked, the leader last. */
   readonly members: readonly MemberSeen[];
   /** How to run an agent. Absent if the operator does not know its own image. */
@@ -34,9 +38,10 @@ export interface AgentSeen {
   readonly endsAt?: number;
   /** What the agent was asked for: `contentHash` of that moment. */
   readonly content: string;
-  readonly state: 'waiting' | 'running' | 'ended';
-  /** Why the Pod waits, or how it ended, in the words of Kubernetes. */
-  readonly words: string;
+  /** Absent while one of our containers runs, and after the end. */
+  readonly wait?: Wait;
+  /** How the Pod has ended, in the words of Kubernetes. Absent until then. */
+  readonly end?: string;
   readonly answer?: Answer;
   readonly progressPercent?: number;
 }

@@ -2,7 +2,8 @@
 import type { Manifest } from '../../agent/task.ts';
 import type { EtcdSnapshotStatus } from '../../crd/etcdsnapshot.ts';
 import type { Reason } from '../../crd/reasons.ts';
-import type { Pod } from '../../kube/objects.ts';
+import type { ConfigMap } from '../../kube/objects.ts';
+import type { AgentPods } from './desired/agent-pod.ts';
 import type { Certificate } from './identity.ts';
 
 export type Failure = NonNullable<EtcdSnapshotStatus['lastFailure']>;
@@ -29,7 +30,11 @@ export interface Stored {
 
 export type SnapshotStep =
   | { readonly kind: 'SetFinalizer'; readonly present: boolean }
-  | { readonly kind: 'CreateAgent'; readonly pod: Pod; readonly certificate?: Certificate }
+  /** `uid`: of the ConfigMap, if it exists. */
+  | { readonly kind: 'KeepSettings'; readonly kept: ConfigMap; readonly uid?: string }
+  /** Only if no other EtcdSnapshot of the cluster is left. */
+  | { readonly kind: 'ForgetSettings'; readonly uid: string }
+  | ({ readonly kind: 'CreateAgent'; readonly certificate?: Certificate } & AgentPods)
   | { readonly kind: 'DeleteAgent'; readonly name: string; readonly uid: string };
 
 export interface SnapshotPlan {

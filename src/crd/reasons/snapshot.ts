@@ -22,7 +22,7 @@ export const snapshotReasons = {
   MemberChanged: waiting('The chosen member was replaced or is not healthy. The next attempt asks another member.'),
   AgentNotStarted: waiting(
     'The Pod of the agent does not start.',
-    'Fix what the message names, such as a missing PVC, the image, or a quota. `backup.agent` of the EtcdCluster has the resources and the nodes of the Pod.',
+    'Fix what the message names, such as a missing PVC, the image, or a quota. `backup.agent` of the EtcdCluster has the settings of the Pod, and a correction counts within seconds.',
   ),
   NoHealthyMember: waiting(
     'No member can send a snapshot now.',

@@ -1,21 +1,23 @@
 // The Pod of an agent: who has the credentials, and what selects it.
 import { expect, test } from '@jest/globals';
 import type { Destination } from '../../../src/crd/destination.ts';
-import { agentPod, type AgentInput } from '../../../src/controllers/snapshot/desired/agent-pod.ts';
+import { agentPods, type AgentInput } from '../../../src/controllers/snapshot/desired/agent-pod.ts';
 import { uriOf } from '../../../src/controllers/snapshot/assess/uri.ts';
 import { at, snapshotSpec } from '../../support/snapshots.ts';
 
 const s3 = { bucket: 'backups', pathStyle: false, credentialsSecret: 'keys', caSecret: 'ca' };
 
+const agent = { serviceAccountName: 'backup', labels: { team: 'db' }, resources: { limits: { memory: '1Gi' } } };
+
 const podFor = (destination: Destination, task: AgentInput['task'] = { kind: 'Delete', destination, manifest: 'm' }) =>
-  agentPod({
+  agentPods({
     snapshot: { metadata: { ...at, uid: 'u' }, spec: snapshotSpec() },
-    settings: { serviceAccountName: 'backup', labels: { team: 'db' }, resources: { limits: { memory: '1Gi' } } },
+    spec: { backup: { agent } },
     program: { image: 'example.com/etcd-operator:1', command: ['node', 'agent.js'], pullSecrets: ['registry'] },
     name: 'first-1',
     content: 'c',
     task,
-  });
+  }).pod;
 
 test('has no token, the restricted security context, and no label that selects members', () => {
   const { metadata, spec } = podFor({ type: 'S3', s3 });

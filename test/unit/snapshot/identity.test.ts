@@ -1,5 +1,6 @@
 // A member with TLS: each agent gets a certificate of its own, which ends soon after the agent.
 import { expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { annotations } from '../../../src/crd/labels.ts';
 import { pods, secrets } from '../../../src/kube/objects.ts';
 import { certificateFacts, certificatesIn } from '../../../src/pki/certificate.ts';
@@ -48,4 +49,16 @@ test('the Secret of the agent belongs to its Pod, and is not the one of the oper
     'CN=CA',
   ]);
   expect(JSON.stringify(agent)).not.toMatch(/PRIVATE|BEGIN/);
+});
+
+test('a Pod that replaces another one gets its own Secret, also before Kubernetes has deleted the old one', async () => {
+  const ground = await begun();
+  ground.kube.holdCollector();
+  const inheritedMetadata = { labels: { team: 'db' }, annotations: { owner: 'db' } };
+  await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, { spec: { inheritedMetadata } });
+  const operator = new Snapshots(ground);
+  for (const _ of [1, 2]) await operator.pass();
+  const [{ metadata: { name = '', uid } = {} } = {}] = await ground.agents();
+  const { metadata } = await ground.others.get(secrets, { ...at, name });
+  expect(metadata).toMatchObject({ ...inheritedMetadata, ownerReferences: [{ uid }] });
 });

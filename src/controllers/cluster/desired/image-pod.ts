@@ -8,10 +8,13 @@ import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
+import { hash } from '../../../values/hash.ts';
+import { oncePerObject } from '../../../values/memo.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { agentPod } from '../../agent-pod.ts';
 import { containerName, desiredContainer, etcdCommand, imagesNote } from './container.ts';
 import { imagePodName, type ClusterName } from './names.ts';
-import { commonPodFields, hashesOf, userFieldsOfPod } from './pod.ts';
+import { agentSpecOf, commonPodFields, hashesOf } from './pod.ts';
 
 export interface ImagePodInput {
   readonly cluster: ClusterName;
@@ -29,28 +32,20 @@ export interface ImagePodInput {
 
 export function desiredImagePod(input: ImagePodInput): Pod {
   const { cluster, spec, settings, member, uid, node, versions } = input;
-  const given = userFieldsOfPod(cluster, spec);
   const owner = { apiVersion: 'v1', kind: 'Pod', name: member, uid, controller: true, blockOwnerDeletion: false };
   const last = versions.at(-1) ?? '';
   // One after another, so the Pod never asks for more than one member does.
   const initContainers = versions.slice(0, -1).map((version) => versionContainer(input, version));
   const containers = [mainContainer(input, last)];
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
+  return agentPod({
+    spec: agentSpecOf(input),
+    stands: 'ForMember',
     metadata: {
       name: imagePodName(member),
       namespace: cluster.namespace,
       // Without the UID of the cluster, which Services and the PodDisruptionBudget select: this Pod is no member.
-      labels: {
-        ...given.labels,
-        [labels.name]: 'etcd',
-        [labels.managedBy]: 'etcd-operator',
-        [labels.cluster]: cluster.name,
-        [labels.imagesFor]: member,
-      },
+      labels: { [labels.name]: 'etcd', [labels.cluster]: cluster.name, [labels.imagesFor]: member },
       annotations: {
-        ...given.annotations,
         [annotations.podHash]: imagePodHash(spec, settings, versions),
         [annotations.version]: last,
         [annotations.triedSince]: String(input.since),
@@ -58,20 +53,25 @@ export function desiredImagePod(input: ImagePodInput): Pod {
       },
       ownerReferences: [owner],
     },
-    spec: {
+    work: {
       ...commonPodFields(spec, settings),
       // Without the scheduler, which would possibly choose another node.
       nodeName: node,
-      restartPolicy: 'Never',
       ...(initContainers.length === 0 ? {} : { initContainers }),
       containers,
     },
-  };
+  });
 }
 
 /** Changes with everything that the image Pod is made from, except the images. */
 export const imagePodHash = (spec: EtcdClusterSpec, settings: Settings, versions: readonly string[]): string =>
-  hashesOf(spec, settings, versions.at(-1) ?? '').pod;
+  hashesOf(spec, settings, versions.at(-1) ?? '').pod + metadataHash(spec);
+
+/** Labels and annotations decide what other tools add to a Pod. Empty without any. */
+const metadataHash = oncePerObject(({ inheritedMetadata, pod, backup }: EtcdClusterSpec): string => {
+  const given = [inheritedMetadata, pod, backup?.agent].flatMap((each) => [each?.labels, each?.annotations]);
+  return given.every((each) => each === undefined) ? '' : hash(given);
+});
 
 /** The same Pod with requests and limits of zero, which fits on a full node. A ResourceQuota can require these fields. */
 export function withoutRequests(pod: Pod): Pod {

@@ -16,6 +16,7 @@ import { hash } from '../../../values/hash.ts';
 import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
 import { parseQuantity } from '../../../values/quantity.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import type { AgentSpec } from '../../agent-spec.ts';
 import { desiredContainer, imagesNote, volumeName, type ContainerInput } from './container.ts';
 import { memberLabels, peersService, type ClusterName, type Role } from './names.ts';
 import { memberSelector } from './services.ts';
@@ -57,6 +58,12 @@ export function desiredPod(input: PodInput): Pod {
 /** Labels and annotations that the spec sets on Pods, new and existing ones. */
 export const userFieldsOfPod = (cluster: ClusterName, { pod }: EtcdClusterSpec): UserFields =>
   withInherited(cluster, userFields(pod?.labels, pod?.annotations));
+
+/** For the Pods beside the members. */
+export const agentSpecOf = ({ cluster, spec }: Pick<ContainerInput, 'cluster' | 'spec'>): AgentSpec => ({
+  inheritedMetadata: cluster.inheritedMetadata,
+  ...spec,
+});
 
 export function podSpec(input: ContainerInput): Raw<V1PodSpec> {
   const { cluster, spec, settings, member } = input;

@@ -12,15 +12,19 @@ import type { Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-container.ts';
+import { agentPod } from '../../agent-pod.ts';
 import { dataPath, quotaOf, volumePath } from './arguments.ts';
 import { desiredContainer, volumeName, type ContainerInput } from './container.ts';
 import { restorePodName } from './names.ts';
-import { podSpec, userFieldsOfPod } from './pod.ts';
+import { agentSpecOf, podSpec } from './pod.ts';
 import { wantedTLS } from './tls.ts';
-import { ownedMetadata } from './user-fields.ts';
+import { ownerReferences } from './user-fields.ts';
 
-/** The names of the containers, in their order. */
-export const restoreSteps = ['fetch', 'copy', 'etcd', 'save', 'restore', 'finish'] as const;
+/** The names of the containers that run one after another, in their order. */
+export const restoreSteps = ['fetch', 'copy', 'save', 'restore', 'finish'] as const;
+
+/** The etcd that runs beside them on the copy of an old member. */
+export const copyContainer = 'etcd';
 
 /** The only container of a Pod that reads how far the data of an old member goes. */
 export const readingStep = 'read';
@@ -67,19 +71,23 @@ export function desiredReadingPod(input: RestoringInput): Pod {
   return podOf(input, hash(specWith(noProgram)), specWith(input.program));
 }
 
-function podOf({ cluster, spec, member }: RestoringInput, podHash: string, podSpec: Raw<V1PodSpec>): Pod {
-  // No label that a Service or the PodDisruptionBudget selects: this Pod is no member.
-  const own = { [labels.managedBy]: 'etcd-operator', [labels.cluster]: cluster.name, [labels.restores]: member };
-  const metadata = ownedMetadata(cluster, restorePodName(member), own, userFieldsOfPod(cluster, spec));
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { ...metadata, annotations: { ...metadata.annotations, [annotations.podHash]: podHash } },
-    spec: podSpec,
+function podOf(input: RestoringInput, podHash: string, work: Raw<V1PodSpec>): Pod {
+  const { cluster, member, program } = input;
+  const metadata = {
+    name: restorePodName(member),
+    namespace: cluster.namespace,
+    // No label that a Service or the PodDisruptionBudget selects: this Pod is no member.
+    labels: { [labels.name]: 'etcd-restore', [labels.cluster]: cluster.name, [labels.restores]: member },
+    annotations: { [annotations.podHash]: podHash },
+    ownerReferences: ownerReferences(cluster),
   };
+  return agentPod({ spec: agentSpecOf(input), metadata, work, pullSecrets: program.pullSecrets, stands: 'ForMember' });
 }
 
-/** A new version of the operator, or a newer snapshot of the schedule, does not start a long restore again. */
+/**
+ * A new version of the operator, or a newer snapshot of the schedule, does not start a long restore again. So what a new version adds to all such
+ * Pods belongs in `agentPod`, which this hash does not cover.
+ */
 export const restorePodHash = (input: RestorePodInput): string =>
   'survivor' in input
     ? hash([restorePodSpec({ ...input, program: noProgram })])
@@ -181,7 +189,7 @@ const agentOf = (
   name: string,
   task: Task,
   mounts: readonly V1VolumeMount[],
-): Raw<V1Container> => agentContainerOf({ name, program, spec, settings: spec.backup?.agent ?? {}, task, mounts });
+): Raw<V1Container> => agentContainerOf({ name, program, spec, task, mounts });
 
 /** A program of the etcd image. With the resources of the member, so that the member finds room on the same node. */
 function etcdContainerOf(
@@ -227,7 +235,7 @@ function survivorContainers(input: RestoringInput): readonly Raw<V1Container>[] 
   return [
     agentOf(input, 'copy', { kind: 'Copy', ...volume, from: survivorData, copy }, [data, survivorMount]),
     // With this policy, the next container does not wait for the end of this one.
-    { ...etcdContainerOf(input, 'etcd', alone), restartPolicy: 'Always' },
+    { ...etcdContainerOf(input, copyContainer, alone), restartPolicy: 'Always' },
     agentOf(input, 'save', { kind: 'Save', ...volume, copy }, [data]),
   ];
 }

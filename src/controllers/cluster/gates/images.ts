@@ -61,12 +61,13 @@ function imageTrouble(troubles: readonly Trouble[]): Verdict | undefined {
 function failedPod(o: Observed, members: readonly Member[]): Verdict | undefined {
   const [m] = members.filter(({ imagePod }) => imagePod?.failed !== undefined);
   if (m?.imagePod === undefined) return undefined;
-  const { failed = '', triedSince } = m.imagePod;
+  const { failed = '', triedSince, hasNoRoom } = m.imagePod;
   const node = m.pod?.node ?? '';
   const message = `No member restarts: ${node} does not run the Pod that checks the new image (${failed}).`;
   const next = 'The operator tries again.';
   if (o.now - triedSince < noRoomMs) return wait('PullingImages', message, { next });
-  return stalled('RolloutStalled', message, { next, action: `Make room for one more Pod on the node ${node}.` });
+  const action = hasNoRoom ? `Make room for one more Pod on the node ${node}.` : 'Fix what the message names.';
+  return stalled('RolloutStalled', message, { next, action });
 }
 
 const troublesOf = ({ pod, imagePod }: Member): readonly Trouble[] =>

@@ -7,6 +7,7 @@ import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { withFullStop } from '../../../values/sentence.ts';
 import { milliseconds, togetherMs } from '../../../values/time.ts';
+import { isCorrected, isLate, troubleOfWait } from '../../agent-state.ts';
 import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { survivorOf } from '../assess/survivor.ts';
 import { hasCertificates } from '../assess/tls.ts';
@@ -85,15 +86,18 @@ function watch(
     return { ...waitForData(purpose, message), ...whyPodsStay(o, [{ pod }]) };
   }
   if (pod.state === 'done') return actIfAny(reasonOf(purpose), work.done, latchStep(m, work.notes(pod)));
-  if (isOutdated(pod, work.wanted)) {
+  if (isOutdated(o, pod, work.wanted)) {
     return actIfAny(reasonOf(purpose), 'The spec has changed, so the restore begins again.', deleteRestorePod(m));
   }
   return pod.state === 'failed' ? tryAgain(o, purpose, m, pod) : working(o, purpose, m, { ...pod, doing: work.doing });
 }
 
 /** Without the wanted Pod, the earlier one goes on. */
-const isOutdated = ({ podHash }: RestorePodFacts, wanted: Pod | undefined): boolean =>
-  wanted !== undefined && wanted.metadata?.annotations?.[annotations.podHash] !== podHash;
+function isOutdated({ now }: Observed, pod: RestorePodFacts, wanted: Pod | undefined): boolean {
+  if (wanted === undefined) return false;
+  const isOtherWork = wanted.metadata?.annotations?.[annotations.podHash] !== pod.podHash;
+  return isOtherWork || (pod.wait !== undefined && isCorrected(pod.wait, wanted, now));
+}
 
 const isRecovery = ({ record }: Purpose): boolean => record.survivors !== undefined;
 const reasonOf = (purpose: Purpose): Reason => (isRecovery(purpose) ? 'RecoveringQuorum' : 'RestoringSnapshot');
@@ -227,16 +231,17 @@ const whatToFix = (reason: Reason | undefined): string =>
     ? 'Name the snapshot that you want: set `location.manifest`.'
     : 'Fix what the message names.';
 
-/** A node group that grows on demand needs some minutes. */
-const startMs = 300_000;
-
 function working(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts & Pick<Work, 'doing'>): Held {
   const { node = '' } = pod;
   if (o.nodes[node]?.ready === false) {
     const message = `The restore to the PVC ${m.name} waits for node ${node}, which does not answer.`;
     return { ...waitForData(purpose, message), ...whyPodsStay(o, [{ pod }]) };
   }
-  if (pod.message === '') return waitForData(purpose, pod.doing);
-  if (o.now - pod.createdAt >= startMs) return failed(o, purpose, m, pod);
-  return waitForData(purpose, `The Pod that restores the data does not run yet: ${pod.message}.`);
+  const message = pod.message === '' && pod.wait !== undefined ? troubleOfWait(pod.wait, o.now) : pod.message;
+  if (message === '') return waitForData(purpose, pod.doing);
+  if (isLate(pod.wait ?? { since: pod.createdAt }, o.now)) {
+    const next = 'Kubernetes goes on trying. After a change of its settings, the operator replaces the Pod.';
+    return { ...failed(o, purpose, m, { ...pod, message }), next };
+  }
+  return waitForData(purpose, `The Pod that restores the data does not run yet: ${message}.`);
 }

@@ -3,9 +3,10 @@ import { annotations } from '../../../crd/labels.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { isOver, troubleOfOthers } from '../../agent-state.ts';
 import { containersOf, hasReplacedImage, writtenImage } from '../desired/container.ts';
 import { versionOfContainer } from '../desired/image-pod.ts';
-import { containerStatuses, stateOf, steadyWords, troubleOfOnce } from './container.ts';
+import { containerStatuses, hasEnded, stateOf, steadyWords, troubleOfOnce } from './container.ts';
 
 /** `beside`: the Pod of the member, which owns the image Pod. Kubernetes deletes the image Pod of an earlier Pod. */
 export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: Logs): ImagePodFacts {
@@ -17,6 +18,7 @@ export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: Logs): Im
     podHash: hashOf(pod),
     ...failureOf(pod),
     imageReplaced: hasReplacedImage(pod) ? true : undefined,
+    lingers: lingers(pod) ? true : undefined,
     images: containersOf(pod).flatMap(({ name }) => imageFacts(pod, name, logs[uid]?.[name])),
   });
 }
@@ -39,6 +41,15 @@ function imageFacts(pod: Pod, name: string, log: LogsOfPod[string] | undefined):
 /** Webhooks can add containers of others. */
 const isOfVersion = (pod: Pod, name: string): boolean => writtenImage(pod, name) !== undefined;
 
+const stepsOf = (pod: Pod): readonly string[] =>
+  containersOf(pod).flatMap(({ name }) => (isOfVersion(pod, name) ? [name] : []));
+
+const lingers = (pod: Pod): boolean =>
+  isOver(pod, stepsOf(pod)) &&
+  !hasEnded(pod) &&
+  pod.spec?.activeDeadlineSeconds !== 1 &&
+  (pod.status?.containerStatuses ?? []).some(({ name, state }) => !isOfVersion(pod, name) && !state?.terminated);
+
 /** While the container runs, a missing version is no trouble: the operator reads the log again. */
 function versionFacts(
   pod: Pod,
@@ -47,13 +58,18 @@ function versionFacts(
 ): Pick<ImageFacts, 'says' | 'trouble'> {
   const says = log !== undefined && 'text' in log ? versionIn(log.text) : undefined;
   if (stateOf(pod, name).running !== undefined) return says === undefined || says === '' ? {} : { says };
-  const trouble = log !== undefined && 'why' in log ? log.why : troubleOfOnce(pod, name);
+  const trouble = log !== undefined && 'why' in log ? log.why : troubleOfStep(pod, name);
   return withoutUndefined<Pick<ImageFacts, 'says' | 'trouble'>>({ says, trouble });
 }
 
-/** The reason of the kubelet. A container that failed has its own reason. */
-function failureOf({ status }: Pod): Pick<ImagePodFacts, 'failed' | 'hasNoRoom'> {
-  if (status?.phase !== 'Failed' || status.reason === undefined) return {};
+const troubleOfStep = (pod: Pod, name: string): string | undefined =>
+  troubleOfOnce(pod, name) ?? (stateOf(pod, name).waiting && troubleOfOthers(pod, stepsOf(pod)));
+
+/** The reason of the kubelet, or the init container of another tool. A container of ours that failed has its own reason. */
+function failureOf(pod: Pod): Pick<ImagePodFacts, 'failed' | 'hasNoRoom'> {
+  const { status } = pod;
+  if (status?.phase !== 'Failed') return {};
+  if (status.reason === undefined) return withoutUndefined({ failed: troubleOfOthers(pod, stepsOf(pod)) });
   const failed = [status.reason, status.message].filter((part) => part !== undefined).join(': ');
   return status.reason.startsWith('OutOf') ? { failed, hasNoRoom: true } : { failed };
 }
@@ -91,10 +107,12 @@ export interface ImagePodFacts {
   readonly triedSince: number;
   readonly deleting: boolean;
   readonly podHash: string;
-  /** Why the kubelet rejected or evicted the Pod. */
+  /** Why the Pod has ended before its work: the kubelet rejected or evicted it, for example. */
   readonly failed?: string;
   /** The kubelet rejected the Pod because the node is full. */
   readonly hasNoRoom?: true;
+  /** Our containers have ended, and a sidecar of another tool goes on. */
+  readonly lingers?: true;
   /** A webhook replaced an image when the Pod was created. */
   readonly imageReplaced?: true;
   readonly images: readonly ImageFacts[];

@@ -11,8 +11,9 @@ import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { answerIn } from '../../agent-answer.ts';
 import type { Program } from '../../agent-container.ts';
-import { readingStep, restoreSteps, type SnapshotLocation } from '../desired/restore-pod.ts';
-import { stateOf, troubleOfOnce } from './container.ts';
+import { explained, isOver, troubleOfOthers, waitOf, type Wait } from '../../agent-state.ts';
+import { copyContainer, readingStep, restoreSteps, type SnapshotLocation } from '../desired/restore-pod.ts';
+import { hasEnded, stateOf, troubleOfOnce } from './container.ts';
 import type { Task } from './operation.ts';
 import { troubleOf, type Trouble } from './snapshots.ts';
 
@@ -167,6 +168,8 @@ export interface RestorePodFacts {
   readonly state: 'working' | 'done' | 'failed';
   /** Why the Pod does not start, or why it failed. Empty while all is well. */
   readonly message: string;
+  /** Absent while one of our containers runs, and after the end. */
+  readonly wait?: Wait;
   /** The reason of the agent that failed. */
   readonly reason?: FailureReason;
   /** When the Pod failed, by the clock of its node. */
@@ -177,20 +180,27 @@ export interface RestorePodFacts {
   readonly lastEntry?: string;
 }
 
-const steps = [...restoreSteps, readingStep];
+/** Our containers that run one after another. */
+const stepsOf = ({ spec }: Pod): readonly string[] =>
+  spec?.containers.some(({ name }) => name === readingStep) === true ? [readingStep] : restoreSteps;
+
+const ours = [...restoreSteps, readingStep, copyContainer];
 
 export function restorePodFacts(pod: Pod): RestorePodFacts {
-  const answers = steps.flatMap((name) => answerIn(stateOf(pod, name).terminated?.message) ?? []);
+  const answers = ours.flatMap((name) => answerIn(stateOf(pod, name).terminated?.message) ?? []);
   const good = answers.filter((answer) => answer.ok);
   const known = withoutUndefined({ ...identityOf(pod), node: pod.spec?.nodeName, ...sourceIn(good) });
   if (isRead(pod) || good.some((answer) => answer.isRestored === true)) return { ...known, state: 'done', message: '' };
   const failure = answers.find((answer) => !answer.ok);
+  // A Pod that ended without the word of the agent has restored nothing that counts.
+  const hasFailed = failure !== undefined || isOver(pod, stepsOf(pod));
   return withoutUndefined<RestorePodFacts>({
     ...known,
-    state: failure !== undefined || hasFailed(pod) ? 'failed' : 'working',
-    message: failure?.message ?? troubleOfPod(pod),
+    state: hasFailed ? 'failed' : 'working',
+    message: failure === undefined ? troubleOfPod(pod) : explained(pod, ours, failure),
+    wait: waitOf(pod, stepsOf(pod)),
     reason: failure?.reason,
-    endedAt: hasFailed(pod) ? endOf(pod) : undefined,
+    endedAt: hasFailed ? endOf(pod) : undefined,
   });
 }
 
@@ -214,18 +224,22 @@ const identityOf = ({ metadata }: Pod): Pick<RestorePodFacts, 'uid' | 'deleting'
   createdAt: milliseconds(metadata?.creationTimestamp ?? ''),
 });
 
-/** A Pod that ended without the word of the agent has restored nothing that counts. */
-const hasFailed = ({ status }: Pod): boolean => status?.phase === 'Failed' || status?.phase === 'Succeeded';
-
 function endOf(pod: Pod): number | undefined {
-  const ends = steps.flatMap((name) => stateOf(pod, name).terminated?.finishedAt ?? []);
+  const ends = ours.flatMap((name) => stateOf(pod, name).terminated?.finishedAt ?? []);
   return ends.length === 0 ? undefined : Math.max(...ends.map(milliseconds));
 }
 
 function troubleOfPod(pod: Pod): string {
   const { reason, message } = pod.status ?? {};
-  if (hasFailed(pod) && reason !== undefined) return [reason, message].filter((part) => part !== undefined).join(': ');
+  if (hasEnded(pod) && reason !== undefined) return [reason, message].filter((part) => part !== undefined).join(': ');
   const scheduled = condition(pod, 'PodScheduled');
   if (scheduled?.status === 'False') return scheduled.message ?? 'no node has room for the Pod';
-  return steps.map((name) => troubleOfOnce(pod, name, name)).find((trouble) => trouble !== undefined) ?? '';
+  return troubleOfContainers(pod);
+}
+
+/** If the etcd on the copy does not run, that is why the next container fails. */
+function troubleOfContainers(pod: Pod): string {
+  const [own] = [copyContainer, ...stepsOf(pod)].flatMap((name) => troubleOfOnce(pod, name, name) ?? []);
+  const isAtWork = stepsOf(pod).some((name) => stateOf(pod, name).running !== undefined);
+  return own ?? (isAtWork ? undefined : troubleOfOthers(pod, stepsOf(pod))) ?? '';
 }

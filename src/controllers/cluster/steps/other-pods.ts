@@ -3,6 +3,7 @@ import { isRefusal } from '../../../errors.ts';
 import type { Kube } from '../../../kube/kube.ts';
 import { pods, type Pod } from '../../../kube/objects.ts';
 import { listed } from '../../../values/sentence.ts';
+import { createAgentPod } from '../../agent-create.ts';
 import { containersOf } from '../desired/container.ts';
 import { withoutRequests } from '../desired/image-pod.ts';
 import { imagePodName, restorePodName } from '../desired/names.ts';
@@ -13,6 +14,7 @@ import { at, type Definitions } from './definition.ts';
 
 export type ImagePodStep =
   | { readonly kind: 'CreateImagePod'; readonly member: string; readonly pod: Pod }
+  | { readonly kind: 'StopImagePod'; readonly member: string; readonly uid: string }
   | { readonly kind: 'DeleteImagePod'; readonly member: string; readonly uid: string };
 
 export const imagePodSteps: Definitions<ImagePodStep> = {
@@ -20,6 +22,12 @@ export const imagePodSteps: Definitions<ImagePodStep> = {
     execute: ({ kube }, _, { pod }) => create(kube, pod),
     words: ({ pod }) =>
       `creates the Pod ${pod.metadata?.name ?? ''}, which runs once on the member's node: ${listed(containersOf(pod).map(({ image }) => image ?? ''))}`,
+  },
+  // The kubelet ends all containers of a Pod whose deadline has passed, and keeps their logs.
+  StopImagePod: {
+    execute: ({ kube }, o, { member, uid }) =>
+      kube.patch(pods, at(o, imagePodName(member)), { metadata: { uid }, spec: { activeDeadlineSeconds: 1 } }),
+    words: ({ uid }) => `stops the containers of the image Pod with UID ${uid}`,
   },
   DeleteImagePod: {
     execute: ({ kube }, o, { member, uid }) => kube.delete(pods, at(o, imagePodName(member)), uid),
@@ -42,7 +50,7 @@ export type RestorePodStep =
 
 export const restorePodSteps: Definitions<RestorePodStep> = {
   CreateRestorePod: {
-    execute: ({ kube }, _, { pod }) => kube.create(pods, pod),
+    execute: ({ kube }, _, { pod }) => createAgentPod(kube, pod),
     words: ({ pod }) => `creates the Pod ${pod.metadata?.name ?? ''}, which restores the snapshot to the PVC`,
   },
   DeleteRestorePod: {

@@ -1,35 +1,23 @@
 // What a Pod of an agent tells: its state, its progress, and its answer. Pure.
-import type { V1ContainerStatus } from '@kubernetes/client-node';
-import { agentContainer, type ProgressLine } from '../../../agent/task.ts';
+import type { Answer, ProgressLine } from '../../../agent/task.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { condition, type Pod, type Raw } from '../../../kube/objects.ts';
+import type { Pod } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { answerIn, parsed } from '../../agent-answer.ts';
+import { containerAtWork, explained, isOver, troubleOfOthers, waitOf } from '../../agent-state.ts';
+import { agentSteps, proofContainer } from '../desired/agent-pod.ts';
 import type { AgentSeen } from '../observed.ts';
 
-type ContainerStatus = Raw<V1ContainerStatus>;
-
 /** `lastLine` is the last line of its log. */
-export function agentSeen(pod: Pod, lastLine: string): AgentSeen {
-  const container = containerAtWork(pod);
-  const state = stateOf(pod, container);
-  return withoutUndefined<AgentSeen>({
+export const agentSeen = (pod: Pod, lastLine: string): AgentSeen =>
+  withoutUndefined<AgentSeen>({
     ...identityOf(pod),
-    state,
-    words: state === 'ended' ? wordsOfEnd(pod, container) : wordsOfWait(pod, container),
-    answer: answerIn(container?.state?.terminated?.message),
+    wait: waitOf(pod, agentSteps),
+    end: isOver(pod, agentSteps) ? wordsOfEnd(pod) : undefined,
+    answer: answerOf(pod),
     progressPercent: parsed(lastLine, isProgress)?.progressPercent,
   });
-}
-
-/** Init containers come before the agent: those that have succeeded say nothing more. */
-function containerAtWork({ status }: Pod): ContainerStatus | undefined {
-  const { initContainerStatuses: first = [], containerStatuses: rest = [] } = status ?? {};
-  return (
-    first.find(({ state }) => state?.terminated?.exitCode !== 0) ?? rest.find(({ name }) => name === agentContainer)
-  );
-}
 
 function identityOf({ metadata = {} }: Pod): Pick<AgentSeen, 'name' | 'uid' | 'createdAt' | 'endsAt' | 'content'> {
   const { name = '', uid = '', creationTimestamp = '', deletionTimestamp, annotations: notes = {} } = metadata;
@@ -37,33 +25,18 @@ function identityOf({ metadata = {} }: Pod): Pick<AgentSeen, 'name' | 'uid' | 'c
   return { name, uid, createdAt: milliseconds(creationTimestamp), content: notes[annotations.podHash] ?? '', ...ends };
 }
 
-function stateOf(pod: Pod, container: ContainerStatus | undefined): AgentSeen['state'] {
-  const { running, terminated } = container?.state ?? {};
-  if (terminated !== undefined || endPhases.has(pod.status?.phase ?? '')) return 'ended';
-  return running !== undefined || isBetween(pod, container) ? 'running' : 'waiting';
+const endOf = (pod: Pod) => containerAtWork(pod, agentSteps)?.state?.terminated;
+
+function answerOf(pod: Pod): Answer | undefined {
+  const answer = answerIn(endOf(pod)?.message);
+  if (answer?.ok !== false) return answer;
+  return { ...answer, message: explained(pod, [...agentSteps, proofContainer], answer) };
 }
 
-/** One container has ended, and the next one starts as usual. */
-const isBetween = ({ status }: Pod, next: ContainerStatus | undefined): boolean =>
-  usual.has(next?.state?.waiting?.reason ?? '') &&
-  (status?.initContainerStatuses ?? []).some(({ state }) => state?.terminated !== undefined);
-
-const endPhases: ReadonlySet<string> = new Set(['Succeeded', 'Failed']);
-
-/** Empty while the Pod starts as usual. */
-function wordsOfWait(pod: Pod, container: ContainerStatus | undefined): string {
-  const scheduled = condition(pod, 'PodScheduled');
-  if (scheduled?.status === 'False') return scheduled.message ?? scheduled.reason ?? 'the Pod has no node';
-  const { reason = '', message } = container?.state?.waiting ?? {};
-  return usual.has(reason) ? '' : [reason, message].filter((part) => part !== undefined).join(': ');
-}
-
-const usual: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
-
-function wordsOfEnd({ status }: Pod, container: ContainerStatus | undefined): string {
-  const { reason, exitCode, message } = container?.state?.terminated ?? {};
-  const code = exitCode === undefined ? undefined : `exit code ${String(exitCode)}`;
-  const words = [status?.reason, status?.message, reason, code, message?.trim().split('\n').at(-1)];
+function wordsOfEnd(pod: Pod): string {
+  const { reason, exitCode, message } = endOf(pod) ?? {};
+  const cause = exitCode === undefined ? troubleOfOthers(pod, agentSteps) : `exit code ${String(exitCode)}`;
+  const words = [pod.status?.reason, pod.status?.message, reason, cause, message?.trim().split('\n').at(-1)];
   return words.filter((part) => part !== undefined && part !== '').join(', ');
 }
 

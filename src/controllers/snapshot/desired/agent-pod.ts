@@ -1,60 +1,55 @@
-// The Pod of an agent: the image of the operator, with a task. It has no access to the API server, and only this Pod has the credentials of
-// the store. Pure.
+// The Pod that works for an EtcdSnapshot: the image of the operator, with a task. It has no access to the API server, and only this Pod has the
+// credentials of the store. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import {
-  agentContainer,
-  memberFolder,
-  type CompareTask,
-  type DeletionTask,
-  type SnapshotTask,
-  type Task,
-} from '../../../agent/task.ts';
-import type { AgentSettings } from '../../../crd/backup.ts';
-import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
+import { agentContainer, memberFolder, type Task } from '../../../agent/task.ts';
+import type { Destination } from '../../../crd/destination.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import { apiVersion, etcdSnapshots } from '../../../crd/kinds.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { ObjectMeta, Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
-import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { same } from '../../../values/same.ts';
 import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-container.ts';
-import { podSecurity } from '../../../crd/pod-security.ts';
+import { agentPod, type Standing } from '../../agent-pod.ts';
+import type { AgentSpec } from '../../agent-spec.ts';
 
 export interface AgentInput {
   readonly snapshot: EtcdSnapshot;
-  readonly cluster?: EtcdCluster | undefined;
-  readonly settings: AgentSettings;
+  readonly spec: AgentSpec;
   readonly program: Program;
   readonly name: string;
   readonly content: string;
-  readonly task: SnapshotTask | DeletionTask | CompareTask;
+  readonly task: Extract<Task, { readonly destination: Destination }>;
+  /** The identity that has stored the data. It goes before the one in the spec. */
+  readonly serviceAccountName?: string | undefined;
 }
 
 /** Each attempt has its own name. So the same attempt never has two Pods, and a Pod on a dead node does not block the next attempt. */
 export const agentName = ({ metadata }: EtcdSnapshot, kind: Task['kind'], attempt: number): string =>
   `${metadata?.name ?? ''}-${hash([metadata?.uid, kind, attempt]).slice(0, 8)}`;
 
-export const agentPod = (input: AgentInput): Pod => ({
-  apiVersion: 'v1',
-  kind: 'Pod',
-  metadata: podMetadata(input),
-  spec: podSpec(input),
-});
+export interface AgentPods {
+  readonly pod: Pod;
+  /** Policies that accept members probably accept this Pod. Absent if it would be the same. */
+  readonly ifRefused?: Pod;
+}
 
-export function podMetadata({ snapshot, settings, name, content, task }: AgentInput): ObjectMeta {
+export function agentPods(input: AgentInput, work = agentWork(input)): AgentPods {
+  const { spec, program } = input;
+  const podThat = (stands: Standing): Pod =>
+    agentPod({ spec, metadata: podMetadata(input), work, pullSecrets: program.pullSecrets, stands });
+  const [pod, ifRefused] = [podThat('Apart'), podThat('LikeMember')];
+  return same(pod, ifRefused) ? { pod } : { pod, ifRefused };
+}
+
+function podMetadata({ snapshot, name, content, task }: AgentInput): ObjectMeta {
   const { namespace = '', name: owner = '', uid = '' } = snapshot.metadata ?? {};
   return {
     name,
     namespace,
     // No label of a cluster: no Service and no PodDisruptionBudget selects this Pod.
-    labels: {
-      ...settings.labels,
-      [labels.name]: agentAppName,
-      [labels.managedBy]: 'etcd-operator',
-      [labels.snapshot]: owner,
-      [labels.snapshotUID]: uid,
-    },
-    annotations: { ...settings.annotations, [annotations.podHash]: content },
+    labels: { [labels.name]: agentAppName, [labels.snapshot]: owner, [labels.snapshotUID]: uid },
+    annotations: { [annotations.podHash]: content },
     // Kubernetes deletes dependents of an object that is being deleted. So the Pod that deletes the data has no owner.
     ...(task.kind === 'Delete'
       ? {}
@@ -65,29 +60,19 @@ export function podMetadata({ snapshot, settings, name, content, task }: AgentIn
 /** In `app.kubernetes.io/name`. */
 export const agentAppName = 'etcd-snapshot';
 
-export function podSpec({ cluster, settings, program, task }: AgentInput): Raw<V1PodSpec> {
-  const secrets = cluster?.spec.image.pullSecrets ?? program.pullSecrets.map((name) => ({ name }));
+/** The containers that run one after another. Only a verification has the first two. */
+export const agentSteps = ['fetch', 'restore', agentContainer] as const;
+
+/** The etcd that runs beside the agent of a verification. */
+export const proofContainer = 'etcd';
+
+export function agentWork({ spec, program, task, serviceAccountName }: AgentInput): Raw<V1PodSpec> {
   const ofMember = task.kind === 'Snapshot' ? task.member.tls : undefined;
-  const mounts = [...mountsOf(task.destination), ...secret('member', ofMember, memberFolder, false)];
-  return withoutUndefined<Raw<V1PodSpec>>({
-    restartPolicy: 'Never',
-    automountServiceAccountToken: false,
-    enableServiceLinks: false,
-    serviceAccountName: settings.serviceAccountName,
-    imagePullSecrets: secrets.length === 0 ? undefined : secrets,
-    nodeSelector: settings.nodeSelector,
-    tolerations: settings.tolerations,
-    securityContext: podSecurity(cluster?.spec ?? {}),
-    volumes: mounts.map(({ volume }) => volume),
-    containers: [
-      agentContainerOf({
-        name: agentContainer,
-        program,
-        settings,
-        spec: cluster?.spec,
-        task,
-        mounts: mounts.map(({ mount }) => mount),
-      }),
-    ],
-  });
+  const mounted = [...mountsOf(task.destination), ...secret('member', ofMember, memberFolder, false)];
+  const mounts = mounted.map(({ mount }) => mount);
+  return {
+    ...(serviceAccountName === undefined ? {} : { serviceAccountName }),
+    volumes: mounted.map(({ volume }) => volume),
+    containers: [agentContainerOf({ name: agentContainer, program, spec, task, mounts })],
+  };
 }

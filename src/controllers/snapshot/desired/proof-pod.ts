@@ -10,12 +10,12 @@ import type {
 import type { CompareTask, FetchTask } from '../../../agent/task.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { proofCommand, proofURL, restoreCommand, type RestoreCommand } from '../../../etcd/restore.ts';
-import type { Pod, Raw } from '../../../kube/objects.ts';
+import type { Raw } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { agentContainerOf } from '../../agent-container.ts';
 import { containerSecurity } from '../../../crd/pod-security.ts';
 import type { MemberSeen } from '../observed.ts';
-import { podMetadata, podSpec, type AgentInput } from './agent-pod.ts';
+import { agentWork, proofContainer, type AgentInput } from './agent-pod.ts';
 
 export interface ProofInput extends AgentInput {
   readonly cluster: EtcdCluster;
@@ -24,16 +24,9 @@ export interface ProofInput extends AgentInput {
   readonly member: MemberSeen;
 }
 
-export const proofPod = (input: ProofInput): Pod => ({
-  apiVersion: 'v1',
-  kind: 'Pod',
-  metadata: podMetadata(input),
-  spec: proofPodSpec(input),
-});
-
-function proofPodSpec(input: ProofInput): Raw<V1PodSpec> {
-  const { program, settings, cluster, task, member } = input;
-  const { volumes = [], containers, ...rest } = podSpec(input);
+export function proofWork(input: ProofInput): Raw<V1PodSpec> {
+  const { program, spec, cluster, task, member } = input;
+  const { volumes = [], containers, ...rest } = agentWork(input);
   const mounts = [...containers.flatMap(({ volumeMounts = [] }) => volumeMounts), data];
   const shared = { name: 'proof', folder };
   const restore = restoreCommand({
@@ -47,18 +40,11 @@ function proofPodSpec(input: ProofInput): Raw<V1PodSpec> {
     ...rest,
     volumes: [...volumes, temporaryVolume(cluster)],
     initContainers: [
-      agentContainerOf({
-        name: 'fetch',
-        program,
-        settings,
-        spec: cluster.spec,
-        task: fetchTask(task, member),
-        mounts,
-      }),
+      agentContainerOf({ name: 'fetch', program, spec, task: fetchTask(task, member), mounts }),
       etcdContainer(input, 'restore', restore),
     ],
     // The kubelet reports the containers by name. The operator deletes the Pod when the agent has answered, because etcd would run for ever.
-    containers: [...containers, etcdContainer(input, 'etcd', { program: 'etcd', ...proofCommand(shared) })],
+    containers: [...containers, etcdContainer(input, proofContainer, { program: 'etcd', ...proofCommand(shared) })],
   };
 }
 
@@ -77,7 +63,7 @@ const fetchTask = ({ destination, manifest }: CompareTask, { version }: MemberSe
   dataDir: `${data.mountPath}/data`,
 });
 
-/** As large as the volume of a member, because a restore needs as much room. Kubernetes deletes the volume with the Pod. */
+/** Like the PVC of a member: a restore needs as much room, and policies demand the same labels. Kubernetes deletes the volume with the Pod. */
 function temporaryVolume({ spec: { storage } }: EtcdCluster): Raw<V1Volume> {
   if (storage.medium === 'Memory') return { name: data.name, emptyDir: {} };
   const spec = withoutUndefined<V1PersistentVolumeClaimSpec>({
@@ -85,7 +71,8 @@ function temporaryVolume({ spec: { storage } }: EtcdCluster): Raw<V1Volume> {
     resources: { requests: { storage: storage.size } },
     storageClassName: storage.storageClassName,
   });
-  return { name: data.name, ephemeral: { volumeClaimTemplate: { spec } } };
+  const metadata = { labels: { ...storage.claimLabels }, annotations: { ...storage.claimAnnotations } };
+  return { name: data.name, ephemeral: { volumeClaimTemplate: { metadata, spec } } };
 }
 
 function etcdContainer(

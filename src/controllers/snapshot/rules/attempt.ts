@@ -2,7 +2,9 @@
 import type { Answer, Task } from '../../../agent/task.ts';
 import { isReason, natureOf, type Reason } from '../../../crd/reasons.ts';
 import { milliseconds, rfc3339 } from '../../../values/time.ts';
-import { agentName } from '../desired/agent-pod.ts';
+import { isCorrected, isLate, troubleOfWait } from '../../agent-state.ts';
+import { agentName, agentPods, type AgentInput } from '../desired/agent-pod.ts';
+import { settingsAt, settingsIn, settingsKey } from '../desired/kept-settings.ts';
 import type { AgentSeen, ObservedSnapshot } from '../observed.ts';
 import type { Failure, SnapshotPlan, SnapshotProgress, SnapshotStep } from '../progress.ts';
 import { attemptOf, deletedAt, isEdited, startedAt } from '../assess/state.ts';
@@ -13,6 +15,8 @@ export interface Work {
   readonly content: string;
   /** The last attempt had another store, so its failure says nothing about this one. */
   readonly hasOtherStore?: boolean;
+  /** For how long a Pod can exist. Absent: until the `timeout` of the snapshot. */
+  readonly limitMinutes?: number;
   /** The reason and the words while an agent works. */
   readonly reason: Reason;
   readonly doing: string;
@@ -38,10 +42,34 @@ export function attempt(o: ObservedSnapshot, work: Work): SnapshotPlan {
 
 function withoutResult(o: ObservedSnapshot, work: Work, agent: AgentSeen, number: number): SnapshotPlan {
   // A lost Pod has failed. Otherwise its end would hold up the next attempt.
-  if (agent.content !== work.content && !isLost(o, agent))
-    return working(work, 'The spec has changed.', remove([agent]));
-  const failure = failureOf(o, agent);
-  return failure === undefined ? progressOf(work, agent) : failed(o, { attempt: number, ...failure }, remove([agent]));
+  if (isOutdated(o, work, agent) && !isLost(o, agent)) return working(work, 'The spec has changed.', remove([agent]));
+  const failure = failureOf(o, work, agent);
+  if (failure === undefined) return progressOf(o, work, agent);
+  return failed(o, { attempt: number, ...failure, time: rfc3339(o.now) }, remove([agent]));
+}
+
+/** Other settings stop no agent that works. */
+function isOutdated({ now }: ObservedSnapshot, work: Work, { name, content, wait }: AgentSeen): boolean {
+  if (content !== work.content) return true;
+  if (wait === undefined) return false;
+  return work.begin(name).steps.some((step) => step.kind === 'CreateAgent' && isCorrected(wait, step.pod, now));
+}
+
+/** Creates an agent that needs only the store. Without the cluster, it has the settings that the operator has kept. */
+export function beginAgent(
+  o: ObservedSnapshot,
+  work: Work,
+  asked: Pick<AgentInput, 'name' | 'task' | 'serviceAccountName'>,
+): SnapshotPlan {
+  const { snapshot, cluster, program } = o;
+  if (program === undefined) return waiting('UnknownImage', 'The operator does not know its own image.');
+  const spec = cluster?.spec ?? settingsIn(o.keptSettings);
+  if (spec === undefined) {
+    const mistake = 'is no JSON, or has a field that agents do not take from the spec of an EtcdCluster';
+    return waiting('AgentNotStarted', `The key ${settingsKey} of ConfigMap ${settingsAt(snapshot).name} ${mistake}.`);
+  }
+  const pods = agentPods({ snapshot, spec, program, content: work.content, ...asked });
+  return working(work, '', [{ kind: 'CreateAgent', ...pods }]);
 }
 
 /** Deletes the Pods that are not being deleted yet. */
@@ -75,33 +103,39 @@ const isLost = ({ now }: ObservedSnapshot, { endsAt }: AgentSeen): boolean =>
   endsAt !== undefined && now >= endsAt + lostMs;
 const lostMs = 60_000;
 
-/** A node group that grows on demand needs some minutes. After that, another Pod is tried, with the settings of then. */
-const startMs = 300_000;
-
 /** Why the attempt has failed. Undefined: it has not. */
-function failureOf(o: ObservedSnapshot, agent: AgentSeen): Pick<Failure, 'reason' | 'message' | 'time'> | undefined {
-  const time = rfc3339(o.now);
-  if (isLost(o, agent))
-    return { reason: 'SnapshotInterrupted', message: 'The node of the agent does not answer.', time };
-  if (agent.answer?.ok === false) {
-    // Another version of the operator possibly has other reasons.
-    const { reason, message } = agent.answer;
-    return { reason, message, time };
-  }
-  if (agent.endsAt !== undefined) return undefined;
-  if (agent.state === 'ended') {
-    return { reason: 'SnapshotInterrupted', message: `The agent ended without an answer: ${agent.words}.`, time };
-  }
-  if (agent.state === 'running' || o.now - agent.createdAt < startMs) return undefined;
-  return { reason: 'AgentNotStarted', message: notStarted(agent), time };
+function failureOf(o: ObservedSnapshot, work: Work, agent: AgentSeen): Pick<Failure, 'reason' | 'message'> | undefined {
+  const { answer, endsAt, end, wait } = agent;
+  if (isLost(o, agent)) return { reason: 'SnapshotInterrupted', message: 'The node of the agent does not answer.' };
+  // Another version of the operator possibly has other reasons.
+  if (answer?.ok === false) return { reason: answer.reason, message: answer.message };
+  if (endsAt !== undefined) return undefined;
+  if (end !== undefined)
+    return { reason: 'SnapshotInterrupted', message: `The agent ended without an answer: ${end}.` };
+  if (wait === undefined) return overdue(o, work, agent);
+  // Another Pod possibly has more luck: other tools add their containers anew, for example.
+  return isLate(wait, o.now) ? { reason: 'AgentNotStarted', message: notStarted(o, agent) } : undefined;
 }
 
-const notStarted = ({ name, words }: AgentSeen): string =>
-  `The Pod ${name} does not start: ${words === '' ? 'its volumes or its image are not ready' : words}.`;
+/** The agent ends each call to a store by itself. It cannot if its node is dead, or if a volume hangs. */
+function overdue({ now }: ObservedSnapshot, { limitMinutes = Infinity }: Work, { name, createdAt }: AgentSeen) {
+  if (now - createdAt < limitMinutes * 60_000) return undefined;
+  const message = `The Pod ${name} has not answered within ${String(limitMinutes)} minutes.`;
+  return { reason: 'StoreUnreachable', message };
+}
 
-function progressOf(work: Work, agent: AgentSeen): SnapshotPlan {
+const troubleOf = ({ now }: ObservedSnapshot, { wait }: AgentSeen): string =>
+  wait === undefined ? '' : troubleOfWait(wait, now);
+
+const notStarted = (o: ObservedSnapshot, agent: AgentSeen): string =>
+  `The Pod ${agent.name} does not start: ${troubleOf(o, agent)}.${whereSettingsAre(o)}`;
+
+const whereSettingsAre = ({ snapshot, cluster }: ObservedSnapshot): string =>
+  cluster === undefined ? ` Without the EtcdCluster, ConfigMap ${settingsAt(snapshot).name} has the settings.` : '';
+
+function progressOf(o: ObservedSnapshot, work: Work, agent: AgentSeen): SnapshotPlan {
   if (agent.endsAt !== undefined) return working(work, 'The Pod of the agent is being deleted; another one follows.');
-  if (agent.state === 'waiting' && agent.words !== '') return waiting('AgentNotStarted', notStarted(agent));
+  if (troubleOf(o, agent) !== '') return waiting('AgentNotStarted', notStarted(o, agent));
   const plan = working(work, '');
   return { ...plan, progress: { ...plan.progress, percent: agent.progressPercent ?? 0 } };
 }
@@ -113,7 +147,7 @@ export const notCreated = (o: ObservedSnapshot, words: string): SnapshotPlan =>
     {
       attempt: attemptOf(o.snapshot),
       reason: 'AgentNotStarted',
-      message: `Kubernetes refuses the Pod: ${words.replace(/[.]$/, '')}.`,
+      message: `Kubernetes refuses the Pod: ${words.replace(/[.]$/, '')}.${whereSettingsAre(o)}`,
       time: rfc3339(o.now),
     },
     [],
@@ -134,8 +168,11 @@ function pausing(o: ObservedSnapshot, steps: readonly SnapshotStep[]): SnapshotP
 const firstPauseMs = 10_000;
 const longestPauseMs = 600_000;
 
-const nextAt = ({ attempt: number, time }: Failure): number =>
-  milliseconds(time) + Math.min(longestPauseMs, firstPauseMs * 2 ** (number - 1));
+/** A Pod that does not start costs neither the store nor a member anything, and nothing tells of a corrected policy or quota. */
+function nextAt({ attempt: number, reason, time }: Failure): number {
+  const doublings = reason === 'AgentNotStarted' ? 0 : number - 1;
+  return milliseconds(time) + Math.min(longestPauseMs, firstPauseMs * 2 ** doublings);
+}
 
 /** No watch reports that somebody has corrected the EtcdCluster. */
 const longestWaitMs = 30_000;

@@ -2,8 +2,7 @@
 import type { DeletionTask } from '../../../agent/task.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
-import { agentPod } from '../desired/agent-pod.ts';
-import { attempt, remove, waiting, working, type Work } from './attempt.ts';
+import { attempt, beginAgent, remove, type Work } from './attempt.ts';
 import type { Keeps, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
 import { deletedAt, placeOf } from '../assess/state.ts';
@@ -37,26 +36,18 @@ const whys: Readonly<Record<Keeps, string>> = {
 };
 
 function workOf(o: ObservedSnapshot, location: Stored['location']): Work {
+  const { destination, manifest, serviceAccountName } = location;
+  const task: DeletionTask = { kind: 'Delete', destination, manifest };
   const work: Work = {
     kind: 'Delete',
     content: hash(location),
+    limitMinutes: 15,
     reason: 'DeletingSnapshot',
     doing: 'An agent deletes the data from the store.',
     done: ({ warning = '' }) => release(o, 'DeletingSnapshot', `The data is deleted from the store. ${warning}`.trim()),
-    begin: (name) => begin(o, location, work, name),
+    begin: (name) => beginAgent(o, work, { name, task, serviceAccountName }),
   };
   return work;
-}
-
-function begin(o: ObservedSnapshot, location: Stored['location'], work: Work, name: string): SnapshotPlan {
-  const { snapshot, cluster, program } = o;
-  if (program === undefined) return waiting('UnknownImage', 'The operator does not know its own image.');
-  const { destination, manifest, serviceAccountName } = location;
-  const task: DeletionTask = { kind: 'Delete', destination, manifest };
-  const identity = serviceAccountName === undefined ? {} : { serviceAccountName };
-  const settings = { ...cluster?.spec.backup?.agent, ...identity };
-  const pod = agentPod({ snapshot, cluster, settings, program, name, content: work.content, task });
-  return working(work, '', [{ kind: 'CreateAgent', pod }]);
 }
 
 const release = (o: ObservedSnapshot, reason: Reason, message: string): SnapshotPlan => ({

@@ -10,7 +10,7 @@ import { durationMs } from '../../../values/duration.ts';
 import { same } from '../../../values/same.ts';
 import { isJustCreated, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { agentPod } from '../desired/agent-pod.ts';
+import { agentPods } from '../desired/agent-pod.ts';
 import { attempt, remove, waiting, working, type Work } from './attempt.ts';
 import type { MemberSeen, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
@@ -120,11 +120,10 @@ function begin(o: ObservedSnapshot, asked: Asked, work: Work, name: string): Sna
   if (!asked.how.ignoreAlarms && isDisputed(cluster))
     return waiting('HeldByCorrupt', 'The members have different data, and no majority has the same.');
   if (program === undefined) return waiting('UnknownImage', 'The operator does not know its own image.');
-  const settings = cluster.spec.backup?.agent ?? {};
-  const pod = agentPod({ snapshot, cluster, settings, program, name, content: work.content, task });
+  const pods = agentPods({ snapshot, spec: cluster.spec, program, name, content: work.content, task });
   const lifetime = { startsAt: o.now, endsAt: o.now + durationMs(snapshot.spec.timeout) + startMs };
   const certificate = member.hasTLS ? { certificate: { cluster: snapshot.spec.clusterName, ...lifetime } } : {};
-  const plan = working(work, '', [{ kind: 'CreateAgent', pod, ...certificate }]);
+  const plan = working(work, '', [{ kind: 'CreateAgent', ...pods, ...certificate }]);
   // Before the first byte is stored: otherwise nothing would say where to look for it.
   const incomplete = locationOf(asked, namesOf(task).manifest);
   return { ...plan, progress: { ...plan.progress, incomplete } };

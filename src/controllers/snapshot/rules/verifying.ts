@@ -3,7 +3,8 @@ import type { CompareTask } from '../../../agent/task.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { proofURL } from '../../../etcd/restore.ts';
 import { hash } from '../../../values/hash.ts';
-import { proofPod } from '../desired/proof-pod.ts';
+import { agentPods } from '../desired/agent-pod.ts';
+import { proofWork } from '../desired/proof-pod.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
 import { attempt, remove, waiting, working, type Work } from './attempt.ts';
@@ -48,11 +49,8 @@ function begin(
   if (program === undefined) return waiting('UnknownImage', 'The operator does not know its own image.');
   const { destination, manifest, serviceAccountName } = location;
   const task: CompareTask = { kind: 'Compare', destination, manifest, peerURL: proofURL };
-  const identity = serviceAccountName === undefined ? {} : { serviceAccountName };
-  const settings = { ...cluster.spec.backup?.agent, ...identity };
-  const { content } = work;
-  const pod = proofPod({ snapshot, cluster, settings, program, name, content, task, member });
-  return working(work, '', [{ kind: 'CreateAgent', pod }]);
+  const input = { snapshot, spec: cluster.spec, program, name, content: work.content, task, serviceAccountName };
+  return working(work, '', [{ kind: 'CreateAgent', ...agentPods(input, proofWork({ ...input, cluster, member })) }]);
 }
 
 const proven = (o: ObservedSnapshot, verified: 'Checksum' | 'Restore', message: string): SnapshotPlan => ({

@@ -61,6 +61,17 @@ describe('images', () => {
       ),
     },
     'image Pods stay until they have checked all images': { given: observed(all('3.5.35'), wants('3.7.3')) },
+    'a sidecar is stopped after the check': {
+      given: observed(all('3.5.35'), wants('3.6.16'), shows({ lingers: true }, 'a')),
+      says: { kind: 'act', reason: 'DeletingImagePods', steps: ['StopImagePod shop-aaaaa'] },
+    },
+    'but not before the operator knows the result': {
+      given: observed(all('3.5.35'), wants('3.6.16'), shows({ lingers: true, ...image({}) }, 'a')),
+    },
+    'other annotations reach the image Pods': {
+      given: observed(all('3.5.35'), wants('3.6.16'), withSpec({ backup: { agent: { annotations: { mesh: 'no' } } } })),
+      says: deletes('shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'),
+    },
     'image Pods stay in the middle of an upgrade': {
       given: observed(all('3.5.35'), wants('3.7.3'), (o) =>
         members(

@@ -57,6 +57,9 @@ const withPod = (m: Member, changes: Partial<RestorePodFacts> = {}): Member => (
   restorePod: { uid: 'r', deleting: false, podHash, createdAt: now, state: 'working', message: '', ...changes },
 });
 
+const settings = desiredRestorePod(inputOf(born(waiting), waiting)).metadata?.annotations?.[annotations.settingsHash];
+const starting = { since: now, hasBegun: false, words: '', settings: settings ?? '' };
+
 const holds = rulesWithout(['running members']);
 
 table(rule, {
@@ -77,6 +80,26 @@ table(rule, {
   'an edit of the spec begins again': {
     given: born(withPod(waiting, { podHash: 'other' })),
     says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+  },
+  'a Pod that waits with other settings is replaced': {
+    given: born(withPod(waiting, { wait: { ...starting, settings: 'other' } })),
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+  },
+  'a Pod that waits with the same settings stays': {
+    given: born(withPod(waiting, { wait: starting })),
+    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+  },
+  'other settings do not discard a download between two containers': {
+    given: born(withPod(waiting, { wait: { ...starting, hasBegun: true, behind: 'mesh', settings: 'other' } })),
+    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+  },
+  'but they do if the next container cannot start': {
+    given: born(withPod(waiting, { wait: { ...starting, hasBegun: true, words: 'ErrImagePull', settings: 'other' } })),
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+  },
+  'a Pod that waits for five minutes without a word needs a person': {
+    given: born(withPod(waiting, { wait: { ...starting, since: now - 300_000, behind: 'mesh' } })),
+    says: { kind: 'stalled', reason: 'RestoreFailed', holds },
   },
   'a PVC without a volume follows the storage of the spec': {
     given: born(withPod(claim({ phase: 'Pending', storageHash: 'other' })(waiting))),
@@ -167,6 +190,7 @@ test('only the container that downloads has the credentials, and no Service sele
   ]);
   expect(Object.keys(metadata?.labels ?? {})).toEqual([
     'app.kubernetes.io/managed-by',
+    'app.kubernetes.io/name',
     'etcdoperator.dev/cluster',
     'etcdoperator.dev/restores',
   ]);

@@ -6,7 +6,7 @@ import { isOnDeadNode } from '../../assess/members.ts';
 import { desiredImagePod } from '../../desired/image-pod.ts';
 import { imagePodName } from '../../desired/names.ts';
 import { isChecked, isOfToday, noRoomMs, versionsToCome, whyUncheckable } from '../../gates/images.ts';
-import { actIfAny, type Rule } from '../../gates/rule.ts';
+import { actIfAny, yielding, type Rule } from '../../gates/rule.ts';
 import type { ImagePodFacts } from '../../observed/image-pod.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -16,7 +16,7 @@ export const images: Rule = {
   name: 'images',
   does: 'Pulls new images on the nodes of the members, and checks their versions, before any member restarts.',
   avoids: 'A slow registry or a wrong image is found only when a member is down.',
-  decide: (o) => deleteOld(o) ?? createNew(o),
+  decide: (o) => deleteOld(o) ?? createNew(o) ?? stopSidecars(o),
 };
 
 function deleteOld(o: Observed) {
@@ -31,6 +31,18 @@ function deleteOld(o: Observed) {
 
 const deletePodOf = ({ name, imagePod }: Member): Step[] =>
   imagePod === undefined || imagePod.deleting ? [] : [{ kind: 'DeleteImagePod', member: name, uid: imagePod.uid }];
+
+/** The Pod stays as the proof of the check, and a rollout can wait for days. */
+function stopSidecars(o: Observed) {
+  const steps = o.members.flatMap((m): Step[] =>
+    m.imagePod?.lingers === true && !m.imagePod.deleting && isChecked(o, m)
+      ? [{ kind: 'StopImagePod', member: m.name, uid: m.imagePod.uid }]
+      : [],
+  );
+  const names = listedShortly(steps.map((step) => imagePodName(targetOf(step))));
+  const message = `The operator stops the sidecars of Pods that have checked images: ${names}.`;
+  return yielding(actIfAny('DeletingImagePods', message, steps));
+}
 
 function createNew(o: Observed) {
   if (o.cluster.spec.rollout.paused) return undefined;

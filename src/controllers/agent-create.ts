@@ -1,0 +1,25 @@
+// Creates the Pod of an agent.
+import { isRefusal, KubeError } from '../errors.ts';
+import type { Kube } from '../kube/kube.ts';
+import { pods, serviceAccounts, type Pod } from '../kube/objects.ts';
+
+/**
+ * Kubernetes gives a Pod the pull Secrets of its ServiceAccount only if the Pod names none. Ours must not displace them: those of the operator
+ * are possibly not in this namespace.
+ */
+export function createAgentPod(kube: Kube, pod: Pod): Promise<Pod> {
+  const { metadata: { namespace = '' } = {}, spec } = pod;
+  if (spec?.imagePullSecrets === undefined) return kube.create(pods, pod);
+  const { imagePullSecrets: own, serviceAccountName = '' } = spec;
+  return kube
+    .get(serviceAccounts, { namespace, name: serviceAccountName === '' ? 'default' : serviceAccountName })
+    .then(({ imagePullSecrets = [] }) => imagePullSecrets, noneIfUnknown)
+    .then((more) => more.filter(({ name }) => !own.some((each) => each.name === name)))
+    .then((more) => kube.create(pods, { ...pod, spec: { ...spec, imagePullSecrets: [...own, ...more] } }));
+}
+
+/** If the ServiceAccount does not exist, Kubernetes refuses the Pod and says so. */
+function noneIfUnknown(error: unknown): never[] {
+  if (isRefusal(error) || (error instanceof KubeError && error.code === 'NotFound')) return [];
+  throw error;
+}

@@ -1,0 +1,32 @@
+// Snapshots outlive their cluster, and their deletion needs its settings. So a ConfigMap keeps these, and users can correct them there. Pure.
+// Not on the EtcdSnapshot: its author would then choose the variables and the security context of a Pod.
+import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import { labels } from '../../../crd/labels.ts';
+import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
+import type { Name } from '../../../kube/kube.ts';
+import type { ConfigMap } from '../../../kube/objects.ts';
+import { agentSpecFrom, agentSpecIn, type AgentSpec } from '../../agent-spec.ts';
+
+export const settingsKey = 'spec.json';
+
+export const settingsAt = ({ metadata, spec }: EtcdSnapshot): Required<Name> => ({
+  namespace: metadata?.namespace ?? '',
+  name: `${spec.clusterName}-agent-settings`,
+});
+
+/** Without an owner, and without a label by which another tool would delete it. */
+export function keptSettings(snapshot: EtcdSnapshot, spec: AgentSpec): ConfigMap {
+  const { labels: given = {}, annotations = {} } = spec.inheritedMetadata ?? {};
+  const kept = Object.entries(given).filter(([name]) => !isReservedLabelOnClaims(name));
+  const own = { [labels.name]: 'etcd-snapshot', [labels.managedBy]: 'etcd-operator' };
+  return {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { ...settingsAt(snapshot), labels: { ...Object.fromEntries(kept), ...own }, annotations },
+    data: { [settingsKey]: `${JSON.stringify(agentSpecIn(spec), undefined, 2)}\n` },
+  };
+}
+
+/** Undefined if somebody has written something else there. */
+export const settingsIn = (kept: ConfigMap | undefined): AgentSpec | undefined =>
+  agentSpecFrom(kept?.data?.[settingsKey] ?? '{}');
