@@ -1,81 +1,13 @@
 // Policies, quotas and webhooks of others, as real objects: members are created and upgraded under each of them.
-import type { Kind, KubeObject } from '../../src/kube/objects.ts';
-import { ApiError } from '../support/e2e/api.ts';
 import { applyCluster, conditionOf, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { pods } from '../support/e2e/kinds.ts';
-import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { applyPolicy, mutating, validating, type Any } from '../support/e2e/policies.ts';
+import type { Scenario } from '../support/e2e/scenario.ts';
 import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
-import { until } from '../support/e2e/wait.ts';
 import { arrived, go, v36, v37 } from '../support/e2e/walks.ts';
 
-type Any = Kind<KubeObject & { readonly spec: object }>;
 const core = (kind: string, plural: string): Any => ({ apiVersion: 'v1', kind, plural, namespaced: true });
 const [limitRanges, quotas] = [core('LimitRange', 'limitranges'), core('ResourceQuota', 'resourcequotas')];
-
-const admission = (kind: string, plural: string, version = 'v1'): Any => ({
-  apiVersion: `admissionregistration.k8s.io/${version}`,
-  kind,
-  plural,
-  namespaced: false,
-});
-const validating = [
-  admission('ValidatingAdmissionPolicy', 'validatingadmissionpolicies'),
-  admission('ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings'),
-] as const;
-
-/** They are beta before Kubernetes 1.36. */
-async function mutating({ api }: Trial): Promise<Policy['kinds']> {
-  const stable = await api.raw('GET', '/apis/admissionregistration.k8s.io/v1');
-  const version = stable.includes('mutatingadmissionpolicies') ? 'v1' : 'v1beta1';
-  return [
-    admission('MutatingAdmissionPolicy', 'mutatingadmissionpolicies', version),
-    admission('MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings', version),
-  ];
-}
-
-interface Policy {
-  readonly kinds: readonly [Any, Any];
-  readonly policy: object;
-  readonly binding: object;
-  /** The answer to an ordinary Pod has these words once the policy is active. */
-  readonly shows: string;
-}
-
-/** For new Pods in the namespace of the trial. */
-async function applyPolicy(trial: Trial, { kinds: [policies, bindings], policy, binding, shows }: Policy) {
-  const { api, namespace: name } = trial;
-  const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
-  const spec = { failurePolicy: 'Fail', matchConstraints: { resourceRules: [rule] }, ...policy };
-  trial.atEnd(async () => {
-    await api.delete(bindings, { name });
-    await api.delete(policies, { name });
-  });
-  await api.create(policies, { metadata: { name }, spec });
-  const matchResources = { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } } };
-  await api.create(bindings, { metadata: { name }, spec: { policyName: name, matchResources, ...binding } });
-  await until(`the policy ${name} to be active`, async () => {
-    const answer = await tryOrdinaryPod(trial);
-    return answer.includes(shows) ? { is: true } : { seen: answer.slice(0, 300) };
-  });
-}
-
-/** Resolves to the Pod as it would be created, or to the refusal. */
-async function tryOrdinaryPod({ api, namespace }: Trial): Promise<string> {
-  const securityContext = {
-    allowPrivilegeEscalation: false,
-    capabilities: { drop: ['ALL'] },
-    runAsNonRoot: true,
-    seccompProfile: { type: 'RuntimeDefault' },
-  };
-  const containers = [{ name: 'ordinary', image: 'registry.invalid/ordinary', securityContext }];
-  const body = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'ordinary' }, spec: { containers } };
-  try {
-    return await api.raw('POST', `/api/v1/namespaces/${namespace}/pods?dryRun=All`, { body });
-  } catch (error) {
-    if (error instanceof ApiError) return error.message;
-    throw error;
-  }
-}
 
 /** A minimum for each container, and a policy that wants a label and probes. */
 const strict: Scenario = {

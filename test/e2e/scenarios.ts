@@ -26,6 +26,7 @@ import { orphaned } from './orphaned.ts';
 import { paused } from './paused.ts';
 import { plugin, releasedPlugin } from './plugin.ts';
 import { policies } from './policies.ts';
+import { agentsUnderPolicies } from './policies-agents.ts';
 import { quickstart, releaseFiles } from './quickstart.ts';
 import { quorumLost, quorumLostAmidUpgrade, quorumLostWithUsers } from './quorum-lost.ts';
 import { repair } from './repair.ts';
@@ -76,6 +77,7 @@ export const scenarios: readonly Scenario[] = [
   quickstart,
   ...correctedSpecs,
   ...policies,
+  agentsUnderPolicies,
   volumesGrow,
   volumesMove,
   databaseTooSmall,

@@ -22,6 +22,7 @@ export interface Wish {
   readonly recovery?: { readonly replaceAfter: string };
   readonly bootstrap?: { readonly retainedClaims?: 'Adopt' | 'Ignore'; readonly restore?: Restore };
   readonly image?: { readonly repository: string };
+  readonly inheritedMetadata?: { readonly labels: Readonly<Record<string, string>> };
   readonly pod?: {
     readonly labels?: Readonly<Record<string, string>>;
     readonly nodeSelector?: Readonly<Record<string, string>>;
@@ -46,7 +47,7 @@ export interface Wish {
   };
   readonly integrity?: { readonly checkInterval: string };
   readonly rollout?: { readonly paused?: boolean; readonly onlyMember?: 'Replace' | 'Restart' };
-  readonly backup?: { readonly destination: object };
+  readonly backup?: { readonly destination: object; readonly agent?: object };
   readonly maintenance?: {
     readonly windows: readonly { readonly schedule: string; readonly timeZone?: string; readonly duration: string }[];
   };

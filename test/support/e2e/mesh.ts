@@ -1,0 +1,35 @@
+// What a mesh does to Pods, as a policy: it adds an init container, a native sidecar that ends with code 2, and a classic one that runs for ever.
+import { labels } from '../../../src/crd/labels.ts';
+
+const untilStopped = (code: number): string => `trap 'exit ${String(code)}' TERM; busybox sleep 2147483647 & wait`;
+
+/** As CEL. */
+function container(list: string, name: string, image: string, script: string, more = ''): string {
+  const type = `Object.spec.${list}`;
+  const capabilities = `${type}.securityContext.capabilities{drop: ["ALL"]}`;
+  const security = `${type}.securityContext{allowPrivilegeEscalation: false, capabilities: ${capabilities}}`;
+  const command = JSON.stringify(['/bin/busybox', 'sh', '-c', script]);
+  return `${type}{name: "${name}", image: "${image}", command: ${command}, securityContext: ${security}${more}}`;
+}
+
+const add = (path: string, value: string): string => `JSONPatch{op: "add", path: "/spec/${path}", value: ${value}}`;
+
+/** For all Pods but members. `image`: of busybox. */
+export function meshPolicy(image: string): object {
+  const native = container('initContainers', 'mesh-native', image, untilStopped(2), ', restartPolicy: "Always"');
+  const additions = [
+    add('initContainers/0', native),
+    add('initContainers/-', container('initContainers', 'mesh-init', image, 'exit 0')),
+    add('containers/0', container('containers', 'mesh-classic', image, untilStopped(1))),
+  ];
+  const expressions = [
+    `has(object.spec.initContainers) ? [] : [${add('initContainers', '[]')}]`,
+    `[${additions.join()}]`,
+  ];
+  const isNoMember = `!has(object.metadata.labels) || !('${labels.member}' in object.metadata.labels)`;
+  return {
+    matchConditions: [{ name: 'no-member', expression: isNoMember }],
+    mutations: expressions.map((expression) => ({ patchType: 'JSONPatch', jsonPatch: { expression } })),
+    reinvocationPolicy: 'Never',
+  };
+}

@@ -1,0 +1,72 @@
+// Admission policies for the Pods of a trial.
+import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
+import { ApiError } from './api.ts';
+import type { Trial } from './scenario.ts';
+import { until } from './wait.ts';
+
+export type Any = Kind<KubeObject & { readonly spec: object }>;
+
+const admission = (kind: string, plural: string, version = 'v1'): Any => ({
+  apiVersion: `admissionregistration.k8s.io/${version}`,
+  kind,
+  plural,
+  namespaced: false,
+});
+export const validating = [
+  admission('ValidatingAdmissionPolicy', 'validatingadmissionpolicies'),
+  admission('ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings'),
+] as const;
+
+/** They are beta before Kubernetes 1.36. */
+export async function mutating({ api }: Trial): Promise<Policy['kinds']> {
+  const stable = await api.raw('GET', '/apis/admissionregistration.k8s.io/v1');
+  const version = stable.includes('mutatingadmissionpolicies') ? 'v1' : 'v1beta1';
+  return [
+    admission('MutatingAdmissionPolicy', 'mutatingadmissionpolicies', version),
+    admission('MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings', version),
+  ];
+}
+
+interface Policy {
+  readonly kinds: readonly [Any, Any];
+  readonly policy: object;
+  readonly binding: object;
+  /** The answer to an ordinary Pod has these words once the policy is active. */
+  readonly shows: string;
+}
+
+/** For new Pods in the namespace of the trial. */
+export async function applyPolicy(trial: Trial, { kinds: [policies, bindings], policy, binding, shows }: Policy) {
+  const { api, namespace: name } = trial;
+  const rule = { apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] };
+  const spec = { failurePolicy: 'Fail', matchConstraints: { resourceRules: [rule] }, ...policy };
+  trial.atEnd(async () => {
+    await api.delete(bindings, { name });
+    await api.delete(policies, { name });
+  });
+  await api.create(policies, { metadata: { name }, spec });
+  const matchResources = { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': name } } };
+  await api.create(bindings, { metadata: { name }, spec: { policyName: name, matchResources, ...binding } });
+  await until(`the policy ${name} to be active`, async () => {
+    const answer = await tryOrdinaryPod(trial);
+    return answer.includes(shows) ? { is: true } : { seen: answer.slice(0, 300) };
+  });
+}
+
+/** Resolves to the Pod as it would be created, or to the refusal. */
+async function tryOrdinaryPod({ api, namespace }: Trial): Promise<string> {
+  const securityContext = {
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ['ALL'] },
+    runAsNonRoot: true,
+    seccompProfile: { type: 'RuntimeDefault' },
+  };
+  const containers = [{ name: 'ordinary', image: 'registry.invalid/ordinary', securityContext }];
+  const body = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'ordinary' }, spec: { containers } };
+  try {
+    return await api.raw('POST', `/api/v1/namespaces/${namespace}/pods?dryRun=All`, { body });
+  } catch (error) {
+    if (error instanceof ApiError) return error.message;
+    throw error;
+  }
+}
