@@ -2,8 +2,9 @@
 import { Readable } from 'node:stream';
 import { BlobServiceClient, StorageSharedKeyCredential } from '@azure/storage-blob';
 import type { Destination } from '../crd/destination.ts';
-import type { Client, Failure } from './failures.ts';
-import type { Store, StoredObject } from './store.ts';
+import { extentOf, type Client } from './client.ts';
+import type { Failure } from './failures.ts';
+import type { StoredObject } from './store.ts';
 
 export interface AzureKeys {
   readonly accountName: string;
@@ -23,16 +24,19 @@ export async function azureStore(
     keys === undefined ? await cloudIdentity() : new StorageSharedKeyCredential(keys.accountName, keys.accountKey);
   const retryOptions = { maxTries: 3, retryDelayInMs: 1000 };
   const container = new BlobServiceClient(serviceURL, credential, { retryOptions }).getContainerClient(name);
-  const store: Store = {
+  return {
+    failureOf,
+    secrets: keys === undefined ? [] : [keys.accountKey],
     async write(name, body) {
       const conditions = { ifNoneMatch: '*' };
       await container
         .getBlockBlobClient(name)
         .uploadStream(Readable.from(body, { objectMode: false }), partSize, atOnce, { conditions });
     },
-    async *read(name) {
-      const { readableStreamBody: body } = await container.getBlobClient(name).download();
-      if (body instanceof Readable) yield* body;
+    async read(name, from, abortSignal) {
+      const answer = await container.getBlobClient(name).download(from, undefined, { abortSignal });
+      const body = Readable.from(answer.readableStreamBody ?? []);
+      return { ...extentOf(answer.contentRange, answer.contentLength), version: answer.etag, body };
     },
     async list(prefix) {
       const objects: StoredObject[] = [];
@@ -45,7 +49,6 @@ export async function azureStore(
     // The store drops the parts of an unfinished upload after a week.
     clean: async () => undefined,
   };
-  return { store, failureOf, secrets: keys === undefined ? [] : Object.values(keys) };
 }
 
 /** Loaded only here, because it is a third of the code. */

@@ -1,6 +1,6 @@
 // Errors of the stores' clients become a StoreError: a code that decides what follows, and the words of the store without its secrets.
 import { StoreError, type StoreCode } from '../errors.ts';
-import type { Store } from './store.ts';
+import { isProxy, proxyPasswords } from './proxy.ts';
 
 /** What a client tells about an error, besides its message. */
 export interface Failure {
@@ -12,93 +12,132 @@ export interface Failure {
   readonly code?: StoreCode | undefined;
   /** Instead of the message of the error. */
   readonly words?: string | undefined;
+  /** A short sentence that leads to the field. It is never cut off. */
+  readonly advice?: string | undefined;
 }
 
-export interface Client {
-  readonly store: Store;
+interface Source {
   readonly failureOf: (error: unknown) => Failure;
-  /** Values that no message contains. */
   readonly secrets: readonly string[];
 }
 
-/** The same store, whose errors are a StoreError, except those of a body. */
-export function withStoreErrors({ store, failureOf, secrets }: Client): Store {
-  const translate = (error: unknown, missing: StoreCode = 'Refused'): StoreError => {
-    if (error instanceof StoreError) return error;
-    const failure = failureOf(error);
-    return new StoreError(codeOf(failure, missing), wordsOf(error, failure, secrets), { cause: error });
-  };
-  const translated = async <T>(result: Promise<T>): Promise<T> => {
-    try {
-      return await result;
-    } catch (error) {
-      throw translate(error);
-    }
-  };
-  return {
-    async write(name, body) {
-      const watched = new Watched(body);
-      try {
-        await store.write(name, watched);
-      } catch (error) {
-        throw watched.failure === undefined ? translate(error) : watched.failure.error;
-      }
-    },
-    async *read(name) {
-      try {
-        yield* store.read(name);
-      } catch (error) {
-        throw translate(error, 'NotFound');
-      }
-    },
-    list: (prefix) => translated(store.list(prefix)),
-    delete: (name) => translated(store.delete(name)),
-    clean: (prefix) => translated(store.clean(prefix)),
-  };
+/** `missing` is the code for the status 404, which mostly means that the bucket is missing. */
+export function storeErrorOf(error: unknown, { failureOf, secrets }: Source, missing?: StoreCode): StoreError {
+  if (error instanceof StoreError) return error;
+  const own = failureOf(error);
+  const failure = failureOfProxy(error, own) ?? own;
+  const words = wordsOf(error, failure, [...secrets, ...proxyPasswords()]);
+  return new StoreError(codeOf(failure, missing), words, { cause: error });
 }
 
-/**
- * Remembers the error of a body, because clients wrap it in their own. This is no generator: streams throw the error of a store into a
- * generator, where it looks like one of the body.
- */
-class Watched implements AsyncIterable<Uint8Array> {
-  readonly #body: AsyncIterable<Uint8Array>;
-  failure: { readonly error: unknown } | undefined;
+/** The codes of stores for which the status says the wrong thing. Only `Unreachable` is tried again at once. */
+const byName: Readonly<Record<string, StoreCode>> = {
+  // S3 and its likes, with 400.
+  RequestTimeout: 'Unreachable',
+  IncompleteBody: 'Unreachable',
+  BadDigest: 'Unreachable',
+  // With 409: another request for the same name is not over yet.
+  ConditionalRequestConflict: 'Unreachable',
+  OperationAborted: 'Unreachable',
+  // Also in the body of an answer that began with 200, which the library gives the status 503.
+  AccessDenied: 'Refused',
+  NoSuchUpload: 'Refused',
+  PreconditionFailed: 'Exists',
+  // The services for keys and identities of AWS, with 400.
+  'KMS.ThrottlingException': 'Unreachable',
+  Throttling: 'Unreachable',
+  ThrottlingException: 'Unreachable',
+  IDPCommunicationErrorException: 'Unreachable',
+  // Alibaba, with 409.
+  FileAlreadyExists: 'Exists',
+  // With 404, which for a read means that the object is missing.
+  NoSuchBucket: 'Refused',
+  ContainerNotFound: 'Refused',
+  // Azure, with 412.
+  LeaseIdMissing: 'Refused',
+};
 
-  constructor(body: AsyncIterable<Uint8Array>) {
-    this.#body = body;
-  }
-
-  [Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
-    const pieces = this.#body[Symbol.asyncIterator]();
-    return {
-      next: () =>
-        pieces.next().catch((error: unknown) => {
-          this.failure = { error };
-          throw error;
-        }),
-      async return() {
-        await pieces.return?.();
-        return { done: true, value: undefined };
-      },
-    };
-  }
-}
-
-const codes: Readonly<Record<number, StoreCode>> = {
+const byStatus: Readonly<Record<number, StoreCode>> = {
   408: 'Unreachable',
   // A condition was not met, and the only one that is set is "no object with this name exists".
   412: 'Exists',
   429: 'Unreachable',
+  // The store will never do it.
+  501: 'Refused',
+  505: 'Refused',
   // The store is full.
   507: 'Refused',
 };
 
-function codeOf({ status, code }: Failure, missing: StoreCode): StoreCode {
-  if (code !== undefined) return code;
-  if (status === undefined) return 'Unreachable';
+export function codeOf({ status, name = '', code }: Failure, missing: StoreCode = 'Refused'): StoreCode {
+  return code ?? (Object.hasOwn(byName, name) ? byName[name] : undefined) ?? codeOfStatus(status, missing);
+}
+
+function codeOfStatus(status: number | undefined, missing: StoreCode): StoreCode {
+  // With a good status, the answer broke off.
+  if (status === undefined || status < 300) return 'Unreachable';
   if (status === 404) return missing;
-  return codes[status] ?? (status >= 500 ? 'Unreachable' : 'Refused');
+  return byStatus[status] ?? (status >= 500 ? 'Unreachable' : 'Refused');
+}
+
+/** Why no connection can be made, if waiting does not help. */
+export type Trouble =
+  | 'host' // DNS does not know the name
+  | 'certificate' // of an unknown CA
+  | 'expired' // the certificate is not valid now
+  | 'name' // the certificate is for another name
+  | 'protocol'; // one side speaks TLS or HTTP, and the other does not
+
+const troubles: ReadonlyMap<unknown, Trouble> = new Map([
+  ['ENOTFOUND', 'host'],
+  ['DEPTH_ZERO_SELF_SIGNED_CERT', 'certificate'],
+  ['SELF_SIGNED_CERT_IN_CHAIN', 'certificate'],
+  ['UNABLE_TO_VERIFY_LEAF_SIGNATURE', 'certificate'],
+  ['UNABLE_TO_GET_ISSUER_CERT', 'certificate'],
+  ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'certificate'],
+  ['CERT_SIGNATURE_FAILURE', 'certificate'],
+  ['CERT_HAS_EXPIRED', 'expired'],
+  ['CERT_NOT_YET_VALID', 'expired'],
+  ['ERR_TLS_CERT_ALTNAME_INVALID', 'name'],
+  ['EPROTO', 'protocol'],
+  ['ERR_SSL_WRONG_VERSION_NUMBER', 'protocol'],
+  ['ERR_SSL_PACKET_LENGTH_TOO_LONG', 'protocol'],
+  ['HPE_INVALID_CONSTANT', 'protocol'],
+]);
+
+export const troubleOf = (error: unknown): Trouble | undefined =>
+  causesOf(error)
+    .map(({ code }) => troubles.get(code))
+    .find((trouble) => trouble !== undefined);
+
+/** The fields of the errors of Node. */
+interface Cause {
+  readonly code?: unknown;
+  readonly statusCode?: number;
+  readonly hostname?: string;
+  readonly address?: string;
+  readonly port?: number;
+}
+
+/** The error, and those that it wraps. */
+function causesOf(error: unknown, depth = 4): readonly Cause[] {
+  if (typeof error !== 'object' || error === null || depth === 0) return [];
+  const { cause, errors }: { cause?: unknown; errors?: unknown } = Object(error);
+  return [error, ...[cause, errors].flat().flatMap((inner) => causesOf(inner, depth - 1))];
+}
+
+/** What went wrong before the store was asked. */
+function failureOfProxy(error: unknown, { status }: Failure): Failure | undefined {
+  const causes = causesOf(error);
+  const advice = 'Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY in `backup.agent.env`';
+  const tunnel = causes.find(({ code }) => code === 'ERR_PROXY_TUNNEL');
+  const answer = tunnel?.statusCode ?? status;
+  if (answer === 407) return { status: answer, words: 'The proxy wants another user or password', advice };
+  if (answer === 413)
+    return { status, words: 'Too large', advice: 'Allow larger requests in the proxy or Ingress of the store' };
+  // The message of this error has the URL of the proxy, with its password.
+  if (tunnel !== undefined) return { status: answer, words: 'The proxy does not connect to the store', advice };
+  return causes.some((cause) => isProxy(cause)) ? { advice } : undefined;
 }
 
 const longest = 150;
@@ -110,19 +149,24 @@ const query = /\?[^\s'")]*=[^\s'")]*/g;
 /** Users cannot give options to Node. */
 const adviceOfNode = /; if the root CA is installed locally, .*$/;
 
-function wordsOf(error: unknown, { status, name, words: own }: Failure, secrets: readonly string[]): string {
-  const [line = ''] = (own ?? messageOf(error)).trim().split('\n');
-  const useful = line.replace(adviceOfNode, '; its CA must be in the Secret that `s3.caSecret` names');
-  const hidden = secrets.reduce((text, secret) => (secret === '' ? text : text.replaceAll(secret, '…')), useful);
-  const words = hidden.replace(url, 'the store').replace(query, '').trim();
+function wordsOf(error: unknown, { status, name, words: own, advice }: Failure, secrets: readonly string[]): string {
+  const hide = (text: string, secret: string): string => (secret === '' ? text : text.replaceAll(secret, '…'));
+  const [line = ''] = secrets
+    .reduce(hide, (own ?? messageOf(error)).replace(url, 'the store'))
+    .trim()
+    .split('\n');
+  const words = line.replace(adviceOfNode, '').replace(query, '').trim();
   const code = name ?? (status === undefined ? undefined : `HTTP ${status}`);
   const whole =
     code === undefined || words.includes(code) ? words : [code, words].filter((part) => part !== '').join(': ');
-  return whole.length > longest ? `${whole.slice(0, longest - 1)}…` : whole;
+  if (advice === undefined) return shortened(whole, longest);
+  return `${shortened(whole.replace(/[\s.:]+$/, ''), longest - advice.length - 2)}. ${advice}`;
 }
 
+const shortened = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);
+
 /** Node tries all addresses of a host, and reports their errors in an error without a message. */
-function messageOf(error: unknown): string {
+export function messageOf(error: unknown): string {
   const { message, errors }: { message?: unknown; errors?: unknown } = Object(error);
   if (typeof message !== 'string') return String(error);
   return message === '' && Array.isArray(errors) ? messageOf(errors[0]) : message;

@@ -3,8 +3,8 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { RETRYABLE_ERR_FN_DEFAULT, Storage } from '@google-cloud/storage';
 import type { Destination } from '../crd/destination.ts';
-import type { Client, Failure } from './failures.ts';
-import type { Store } from './store.ts';
+import type { Client } from './client.ts';
+import type { Failure } from './failures.ts';
 
 /** The client keeps one part in memory, so that it can send it again. */
 const chunkSize = 8 << 20;
@@ -21,14 +21,18 @@ export function gcsStore(details: NonNullable<Destination['gcs']>, account: Serv
   const identity = account === undefined ? {} : { credentials: account, projectId: account.project_id ?? '' };
   const storage = new Storage({ ...identity, retryOptions: { retryableErrorFn: isWorthAnotherTry } });
   const bucket = storage.bucket(details.bucket);
-  const store: Store = {
+  return {
     async write(name, body) {
       // A condition of the store: no object has this name.
       const onlyNew = { preconditionOpts: { ifGenerationMatch: 0 } };
       const upload = bucket.file(name).createWriteStream({ resumable: true, chunkSize, ...onlyNew });
       await pipeline(Readable.from(body), upload);
     },
-    read: (name) => bucket.file(name).createReadStream(),
+    async read(name, start) {
+      const [{ size, generation }] = await bucket.file(name).getMetadata();
+      const body = bucket.file(name).createReadStream(start === 0 ? {} : { start });
+      return { start, size: Number(size), version: String(generation), body };
+    },
     async list(prefix) {
       const [files] = await bucket.getFiles({ prefix });
       return files.map(({ name, metadata }) => ({ name, size: Number(metadata.size) }));
@@ -42,9 +46,6 @@ export function gcsStore(details: NonNullable<Destination['gcs']>, account: Serv
     },
     // The store lists no unfinished uploads, and drops them after a week.
     clean: async () => undefined,
-  };
-  return {
-    store,
     failureOf: account === undefined ? (error) => withoutIdentity(error) ?? failureOf(error) : failureOf,
     secrets: account?.private_key === undefined ? [] : [account.private_key],
   };

@@ -1,4 +1,29 @@
 // Cuts a stream into parts of one size. A few buffers are used again and again: a new one for each part costs 1.6 times the CPU.
+import { StoreError } from '../errors.ts';
+
+const mebibyte = 1 << 20;
+const smallestPart = 8 * mebibyte;
+/** The limits of S3. Those of the other stores are no lower. */
+export const mostParts = 10_000;
+const largestObject = 5 * 2 ** 40;
+/** Data that does not compress grows a little, and the database grows until its snapshot begins. */
+const headroom = 1.1;
+/** What the agent needs besides its parts. */
+const otherMemory = 128 * mebibyte;
+
+/**
+ * One size for all parts, because some stores refuse others. Throws `Refused` if the upload would fail, and that only near its end.
+ * `memory` is the limit of the container, or 0.
+ */
+export function partSizeFor(expectedSize = 0, memory = process.constrainedMemory()): number {
+  if (expectedSize > largestObject) throw new StoreError('Refused', 'An object in a store has at most 5 TiB');
+  const size = Math.ceil((expectedSize * headroom) / mostParts / mebibyte) * mebibyte;
+  if (size <= smallestPart) return smallestPart;
+  const needed = otherMemory + buffers * size;
+  if (memory === 0 || needed <= memory) return size;
+  const advice = `Raise \`backup.agent.resources.limits.memory\` to ${needed / mebibyte}Mi or more`;
+  throw new StoreError('Refused', `This database needs parts of ${size / mebibyte} MiB. ${advice}`);
+}
 
 /** Sends each part while the next ones are filled. The first has number 1. After an error it waits for the parts on their way, and then throws. */
 export async function sendParts(

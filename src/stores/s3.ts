@@ -1,168 +1,99 @@
-// Amazon S3, and stores with the same API. The upload is our own, because `@aws-sdk/lib-storage` copies each part, and answers before it has
-// removed a failed upload.
+// Amazon S3, and stores with the same API.
 import { Readable } from 'node:stream';
-import { types } from 'node:util';
 import {
   AbortMultipartUploadCommand,
-  CompleteMultipartUploadCommand,
-  CreateMultipartUploadCommand,
   DeleteObjectCommand,
   GetObjectCommand,
   ListMultipartUploadsCommand,
-  NoSuchUpload,
-  PutObjectCommand,
-  S3Client,
-  UploadPartCommand,
-  paginateListObjectsV2,
-  type CompletedPart,
+  ListObjectsCommand,
+  ListObjectsV2Command,
   type ListMultipartUploadsCommandOutput,
-  type S3ServiceException,
-  type S3ClientConfig,
+  type _Object,
 } from '@aws-sdk/client-s3';
-import type { Destination } from '../crd/destination.ts';
-import type { Client, Failure } from './failures.ts';
-import { partsOf, sendParts } from './parts.ts';
-import type { Store, StoredObject } from './store.ts';
+import { StoreError } from '../errors.ts';
+import { extentOf, type Client } from './client.ts';
+import type { Ask, Patience } from './patience.ts';
+import { connect, type Bucket, type Details, type SecretFolders } from './s3-bucket.ts';
+import { answerIn, failureOf, isUnknownRequest } from './s3-failures.ts';
+import { upload } from './s3-upload.ts';
 
-export interface S3Keys {
-  readonly accessKeyId: string;
-  readonly secretAccessKey: string;
-  readonly sessionToken?: string;
-}
-
-/** S3 allows 10,000 parts, so an object has at most 80 GB: ten times the largest database of etcd. */
-const partSize = 8 << 20;
-
-/** A condition of S3: no object has this name. */
-const onlyNew = { IfNoneMatch: '*' };
-
-type Details = NonNullable<Destination['s3']>;
-type Checksums = NonNullable<Details['checksums']>;
-
-/** Without keys: the cloud identity. `ca`: PEM; without it, public CAs. */
-export function s3Store(details: Details, keys: S3Keys | undefined, ca: string | undefined): Client {
-  const { bucket: Bucket, checksums = details.endpoint === undefined ? 'Always' : 'WhenRequired' } = details;
-  const client = new S3Client(configOf(details, checksums, keys, ca));
-  const store: Store = {
-    async write(Key, body) {
-      const upload = new Upload(client, { Bucket, Key }, checksums);
-      try {
-        await sendParts(partsOf(body, partSize), async (Body, number) => {
-          // One request is enough for a small object.
-          if (number > 1 || Body.length === partSize) return upload.send(Body, number);
-          await client.send(new PutObjectCommand({ Bucket, Key, Body, ...onlyNew }));
-        });
-        await upload.complete();
-      } catch (error) {
-        await upload.abort();
-        throw error;
-      }
+/** Throws a StoreError if a Secret lacks a key. */
+export async function s3Store(details: Details, folders: SecretFolders, patience: Patience): Promise<Client> {
+  const bucket = await connect(details, folders, patience);
+  const Bucket = details.bucket;
+  return {
+    write: (name, body, writing) => upload(bucket, name, body, writing),
+    async read(Key, from, signal) {
+      const Range = from === 0 ? undefined : `bytes=${from}-`;
+      const answer = await bucket.send(new GetObjectCommand({ Bucket, Key, Range }), signal);
+      const body = answer.Body instanceof Readable ? answer.Body : Readable.from([]);
+      return { ...extentOf(answer.ContentRange, answer.ContentLength), version: answer.ETag, body };
     },
-    async *read(Key) {
-      const { Body } = await client.send(new GetObjectCommand({ Bucket, Key }));
-      if (Body instanceof Readable) yield* Body;
-    },
-    async list(Prefix) {
-      const objects: StoredObject[] = [];
-      for await (const { Contents = [] } of paginateListObjectsV2({ client }, { Bucket, Prefix })) {
-        objects.push(...Contents.map(({ Key = '', Size = 0 }) => ({ name: Key, size: Size })));
-      }
-      return objects;
+    async list(prefix, ask) {
+      const objects = (await listByTokens(bucket, prefix, ask)) ?? (await listByNames(bucket, prefix, ask));
+      return objects.map(({ Key = '', Size = 0 }) => ({ name: Key, size: Size }));
     },
     // Not several at once: that request has a checksum which some stores refuse.
-    delete: async (Key) => void (await client.send(new DeleteObjectCommand({ Bucket, Key }))),
-    clean: (prefix) => abortUploads(client, Bucket, prefix),
-  };
-  return { store, failureOf, secrets: keys === undefined ? [] : Object.values(keys) };
-}
-
-function configOf(
-  { region = 'us-east-1', endpoint, pathStyle }: Details,
-  checksums: Checksums,
-  credentials: S3Keys | undefined,
-  ca: string | undefined,
-): S3ClientConfig {
-  const when = checksums === 'Always' ? 'WHEN_SUPPORTED' : 'WHEN_REQUIRED';
-  return {
-    region,
-    forcePathStyle: pathStyle,
-    requestChecksumCalculation: when,
-    responseChecksumValidation: when,
-    requestHandler: {
-      connectionTimeout: 10_000,
-      // Node counts what the system accepts, and a slow connection sends that later.
-      socketTimeout: 180_000,
-      ...(ca === undefined ? {} : { httpsAgent: { ca } }),
+    async delete(Key, signal) {
+      await bucket.send(new DeleteObjectCommand({ Bucket, Key }), signal).catch(ignore('NoSuchKey'));
     },
-    ...(endpoint === undefined ? {} : { endpoint }),
-    ...(credentials === undefined ? {} : { credentials }),
+    clean: (prefix, ask) => abortUploads(bucket, prefix, ask).catch(ignore('NoSuchUpload')),
+    failureOf: (error) => failureOf(error, details),
+    secrets: bucket.secrets,
   };
 }
 
-/** An upload of several parts. The store hears of it with the first part. */
-class Upload {
-  readonly #client: S3Client;
-  readonly #object: { readonly Bucket: string; readonly Key: string };
-  readonly #checksums: Checksums;
-  readonly #parts: CompletedPart[] = [];
-  #id: Promise<string | undefined> | undefined;
-
-  constructor(client: S3Client, object: { readonly Bucket: string; readonly Key: string }, checksums: Checksums) {
-    this.#client = client;
-    this.#object = object;
-    this.#checksums = checksums;
-  }
-
-  async send(Body: Uint8Array, PartNumber: number): Promise<void> {
-    const UploadId = await (this.#id ??= this.#begin());
-    const part = new UploadPartCommand({ ...this.#object, UploadId, PartNumber, Body });
-    const { ETag, ChecksumCRC32 } = await this.#client.send(part);
-    this.#parts[PartNumber - 1] = { PartNumber, ETag, ChecksumCRC32 };
-  }
-
-  async #begin(): Promise<string | undefined> {
-    const checksum = this.#checksums === 'Always' ? ({ ChecksumAlgorithm: 'CRC32' } as const) : {};
-    const { UploadId } = await this.#client.send(new CreateMultipartUploadCommand({ ...this.#object, ...checksum }));
-    return UploadId;
-  }
-
-  async complete(): Promise<void> {
-    if (this.#id === undefined) return;
-    const upload = { ...this.#object, UploadId: await this.#id, MultipartUpload: { Parts: this.#parts } };
-    await this.#client.send(new CompleteMultipartUploadCommand({ ...upload, ...onlyNew }));
-  }
-
-  /** Never throws: the caller has an error to report already, and the next try removes what stays. */
-  async abort(): Promise<void> {
-    try {
-      const UploadId = await this.#id;
-      if (UploadId !== undefined)
-        await this.#client.send(new AbortMultipartUploadCommand({ ...this.#object, UploadId }));
-    } catch {}
+/** Undefined if the store knows only the first version of lists. Such a store refuses the second one, or ends a page without a token. */
+async function listByTokens(bucket: Bucket, Prefix: string, ask: Ask): Promise<readonly _Object[] | undefined> {
+  const objects: _Object[] = [];
+  for (let ContinuationToken: string | undefined; ;) {
+    const input = { Bucket: bucket.details.bucket, Prefix, ContinuationToken };
+    const page = await ask((signal) => bucket.send(new ListObjectsV2Command(input), signal)).catch((error: unknown) => {
+      if (!isUnknownRequest(error)) throw error;
+    });
+    if (page === undefined) return undefined;
+    objects.push(...(page.Contents ?? []));
+    const next = page.NextContinuationToken ?? '';
+    if (next === '') return page.IsTruncated === true ? undefined : objects;
+    if (next === ContinuationToken) return undefined;
+    ContinuationToken = next;
   }
 }
 
-async function abortUploads(client: S3Client, Bucket: string, Prefix: string): Promise<void> {
-  let page: ListMultipartUploadsCommandOutput | undefined;
-  do {
-    const after = { KeyMarker: page?.NextKeyMarker, UploadIdMarker: page?.NextUploadIdMarker };
-    page = await client.send(new ListMultipartUploadsCommand({ Bucket, Prefix, ...after }));
-    for (const { Key, UploadId } of page.Uploads ?? []) {
-      await client.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId })).catch(ignoreAborted);
+async function listByNames(bucket: Bucket, Prefix: string, ask: Ask): Promise<readonly _Object[]> {
+  const objects: _Object[] = [];
+  for (let Marker: string | undefined; ;) {
+    const input = { Bucket: bucket.details.bucket, Prefix, Marker };
+    const { Contents = [], IsTruncated } = await ask((signal) => bucket.send(new ListObjectsCommand(input), signal));
+    objects.push(...Contents);
+    if (IsTruncated !== true) return objects;
+    const last = Contents.at(-1)?.Key;
+    // With a part of the list, an old snapshot would count as the newest.
+    if (last === undefined || last === Marker) throw new StoreError('Refused', 'The store sends only a part of a list');
+    Marker = last;
+  }
+}
+
+/** MinIO lists uploads only by their whole name, so this finds none there. It removes them by itself after a day. */
+async function abortUploads(bucket: Bucket, Prefix: string, ask: Ask): Promise<void> {
+  const Bucket = bucket.details.bucket;
+  for (let last: ListMultipartUploadsCommandOutput | undefined; ;) {
+    const input = { Bucket, Prefix, KeyMarker: last?.NextKeyMarker, UploadIdMarker: last?.NextUploadIdMarker };
+    const page = await ask((signal) => bucket.send(new ListMultipartUploadsCommand(input), signal));
+    // Other uploads are those of other agents.
+    for (const { Key, UploadId } of (page.Uploads ?? []).filter(({ Key }) => Key?.startsWith(Prefix))) {
+      const abort = (signal: AbortSignal) =>
+        bucket.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId }), signal);
+      await ask(abort).catch(ignore('NoSuchUpload'));
     }
-  } while (page.IsTruncated === true);
+    if (page.IsTruncated !== true || page.NextUploadIdMarker === input.UploadIdMarker) return;
+    last = page;
+  }
 }
 
-function ignoreAborted(error: unknown): void {
-  if (!(error instanceof NoSuchUpload)) throw error;
-}
-
-/** Errors of identities come from other services, and have the same fields. */
-function failureOf(error: unknown): Failure {
-  if (types.isNativeError(error) && error.name === 'CredentialsProviderError') return { code: 'Refused' };
-  if (!isAnswer(error)) return {};
-  return { status: error.$metadata.httpStatusCode, name: error.name };
-}
-
-const isAnswer = (error: unknown): error is Pick<S3ServiceException, '$metadata' | 'name'> =>
-  types.isNativeError(error) && '$metadata' in error && error.name !== 'Error';
+/** Some stores answer with an error if there is nothing to do. */
+const ignore =
+  (name: string) =>
+  (error: unknown): void => {
+    if (answerIn(error).name !== name) throw error;
+  };

@@ -1,14 +1,15 @@
 // The interface to the place where snapshots are kept: an object store, or a volume. Each kind of store has a file, and tests hold all of them
 // to one contract (test/contract/stores). A name is the whole name in the store, with the prefix of the destination.
 
+/** Each call has an end, and bridges a short outage by itself. Throws a StoreError. */
 export interface Store {
   /**
    * Writes a new object from a stream of unknown length, with constant memory. Resolves when the object is durable. No object appears if `body`
    * throws, or if one with this name exists (`Exists`). An error of `body` is thrown as it is.
-   * `Exists` can also mean that the store has this very object, and that its first answer was lost.
+   * `expectedSize` is about the most bytes that the body has. It decides the size of the parts.
    */
-  write(name: string, body: AsyncIterable<Uint8Array>): Promise<void>;
-  /** The content of an object. Throws `NotFound`. */
+  write(name: string, body: AsyncIterable<Uint8Array>, expectedSize?: number): Promise<void>;
+  /** The content of one object, also if connections break. Throws `NotFound`. */
   read(name: string): AsyncIterable<Uint8Array>;
   /** All objects whose name starts with this prefix, in the order of their names. */
   list(prefix: string): Promise<readonly StoredObject[]>;

@@ -5,15 +5,19 @@ import { access, link, mkdir, open, readdir, stat, unlink } from 'node:fs/promis
 import { dirname, join, relative } from 'node:path';
 import { types } from 'node:util';
 import type { StoreCode } from '../errors.ts';
-import type { Client, Failure } from './failures.ts';
-import type { Store, StoredObject } from './store.ts';
+import type { Client } from './client.ts';
+import type { Failure } from './failures.ts';
+import type { StoredObject } from './store.ts';
 
 /** The end of the names of unfinished objects. */
 const unfinished = '.part';
 
 export function volumeStore(root: string): Client {
   const pathOf = (name: string): string => join(root, name);
-  const store: Store = {
+  return {
+    failureOf,
+    secrets: [],
+    isLocal: true,
     async write(name, body) {
       const path = pathOf(name);
       // A folder that is not there is a volume that is not mounted.
@@ -29,7 +33,15 @@ export function volumeStore(root: string): Client {
       }
       await syncFolders(root, dirname(path));
     },
-    read: (name) => createReadStream(pathOf(name), { highWaterMark: 1 << 18 }),
+    async read(name, start) {
+      const { size } = await stat(pathOf(name));
+      return {
+        start,
+        size,
+        version: undefined,
+        body: createReadStream(pathOf(name), { start, highWaterMark: 1 << 18 }),
+      };
+    },
     async list(prefix) {
       const names = (await namesOf(root, prefix)).filter((name) => !name.endsWith(unfinished)).sort();
       const objects = await Promise.all(
@@ -53,7 +65,6 @@ export function volumeStore(root: string): Client {
       await Promise.all(names.map((name) => unlink(pathOf(name)).catch(ifMissing(undefined))));
     },
   };
-  return { store, failureOf, secrets: [] };
 }
 
 function failureOf(error: unknown): Failure {

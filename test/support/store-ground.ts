@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Destination } from '../../src/crd/destination.ts';
 import { openStore } from '../../src/stores/open.ts';
+import type { Patience } from '../../src/stores/patience.ts';
 import type { Store } from '../../src/stores/store.ts';
 import { binaries } from '../../tools/build/binaries.ts';
 
@@ -30,17 +31,26 @@ export interface StoreGround {
 
 export const bucket = 'snapshots';
 
+/** An outage is soon too long. A silence is not, because a busy machine makes real servers slow. */
+export const shortPatience: Patience = { outageMs: 1_000, silenceMs: 20_000, pauseMs: 50, stallMs: 60_000 };
+
+interface Opening {
+  readonly volume?: string | undefined;
+  readonly ca?: string;
+  readonly patience?: Patience;
+}
+
 /** Opens a store as the agent does: with Secrets as files. */
 export async function openWith(
   destination: Destination,
   credentials: Readonly<Record<string, string>>,
-  { volume = '', ca }: { readonly volume?: string | undefined; readonly ca?: string } = {},
+  { volume = '', ca, patience = shortPatience }: Opening = {},
 ): Promise<Store> {
   const folder = await mkdtemp(join(tmpdir(), 'store-secrets-'));
   try {
     const keys = { ...credentials, ...(ca === undefined ? {} : { 'ca.crt': ca }) };
     for (const [key, value] of Object.entries(keys)) await writeFile(join(folder, key), `${value}\n`);
-    return await openStore(destination, { credentials: folder, ca: folder, volume });
+    return await openStore(destination, { credentials: folder, ca: folder, volume }, patience);
   } finally {
     await rm(folder, { recursive: true });
   }

@@ -1,11 +1,17 @@
 // What the agent relies on of a store: one suite for every kind. Each test has a prefix of its own.
-import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import type { StoreCode } from '../../../src/errors.ts';
 import type { Store } from '../../../src/stores/store.ts';
+import {
+  bytesOf,
+  digest,
+  failed,
+  failing,
+  interrupted,
+  megabytes,
+  pieces,
+  textOf,
+} from '../../support/store-bodies.ts';
 import { openWith, type StoreGround } from '../../support/store-ground.ts';
-
-const megabytes = 1_000_000;
 
 export function storeContract(name: string, prepare: () => Promise<StoreGround>): void {
   describe(`store, ${name}`, () => {
@@ -57,6 +63,7 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
       await write('taken/small', 'first');
       await expect(write('taken/small', 'second')).rejects.toMatchObject(failed('Exists'));
       await expect(store.write('taken/small', pieces(20 * megabytes))).rejects.toMatchObject(failed('Exists'));
+      await expect(write('taken/small', 'fir5t')).rejects.toMatchObject(failed('Exists'));
       expect(await textOf(store.read('taken/small'))).toBe('first');
       expect(await namesIn('taken/')).toEqual(['taken/small']);
     });
@@ -116,6 +123,8 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
       const error = await other.write('a', bytesOf('text')).catch((error: unknown) => error);
       expect(error).toMatchObject(failed('Refused'));
       for (const value of Object.values(ground.wrong)) expect(String(error)).not.toContain(value);
+      // A store can answer and hang up while the body is still on its way.
+      await expect(other.write('a', pieces(8 * megabytes))).rejects.toMatchObject(failed('Refused'));
     });
 
     test('a Secret without its keys is refused, with the name of the key', async () => {
@@ -138,54 +147,4 @@ export function storeContract(name: string, prepare: () => Promise<StoreGround>)
       await expect(store.list('')).rejects.toMatchObject(failed('Unreachable'));
     });
   });
-}
-
-/** The words of a store have no URL. */
-const failed = (code: StoreCode) => ({
-  name: 'StoreError',
-  code,
-  message: expect.stringMatching(/^(?!.*:\/\/).{5,150}$/),
-});
-
-async function* bytesOf(...texts: readonly string[]): AsyncGenerator<Uint8Array> {
-  for (const text of texts) yield Buffer.from(text);
-}
-
-/** The same bytes each time. Some pieces are empty, and some larger than a part. */
-async function* pieces(size: number): AsyncGenerator<Uint8Array> {
-  const sizes = [1, 65_537, 0, 9 * megabytes, 300_001, 8 << 20];
-  for (let [sent, turn] = [0, 0]; sent < size; turn += 1) {
-    const piece = Buffer.alloc(Math.min(sizes[turn % sizes.length] ?? 1, size - sent), `piece ${turn} `);
-    yield piece;
-    sent += piece.length;
-  }
-}
-
-async function* failing(size: number, failure: Error): AsyncGenerator<Uint8Array> {
-  yield* pieces(size);
-  throw failure;
-}
-
-/** A body that waits until the test lets it go on. With three parts and more, the store has the first by then. */
-function interrupted(size: number) {
-  const [near, end] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-  async function* body(): AsyncGenerator<Uint8Array> {
-    yield* pieces(size);
-    near.resolve();
-    await end.promise;
-    yield* pieces(size);
-  }
-  return { body: body(), reached: near.promise, goOn: end.resolve };
-}
-
-async function digest(body: AsyncIterable<Uint8Array>): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const piece of body) hash.update(piece);
-  return hash.digest('hex');
-}
-
-async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
-  let text = '';
-  for await (const piece of body) text += Buffer.from(piece).toString();
-  return text;
 }

@@ -1,0 +1,90 @@
+// The way to a store: direct, or through the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY name. Node makes the connections. Its own reading of
+// NO_PROXY knows neither ranges of addresses nor the names below a domain, and people write both for the other programs in a cluster.
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent, type AgentOptions } from 'node:https';
+import { BlockList, isIP } from 'node:net';
+import { unescape } from 'node:querystring';
+import { StoreError } from '../errors.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** For all requests to the origin of this URL. It keeps its connections. */
+export function agentFor(url: URL, tls: AgentOptions = {}): HttpAgent {
+  const proxy = proxyFor(url)?.href;
+  const options = { keepAlive: true, proxyEnv: { http_proxy: proxy, https_proxy: proxy } };
+  return url.protocol === 'https:' ? new HttpsAgent({ ...tls, ...options }) : new HttpAgent(options);
+}
+
+/** Throws `Refused` if the variable has no URL of a proxy. */
+export function proxyFor(url: URL, environment: Environment = process.env): URL | undefined {
+  const variable = url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
+  const value = valueOf(variable, environment);
+  const exceptions = [
+    ...identityServices,
+    ...valueOf('NO_PROXY', environment)
+      .toLowerCase()
+      .split(/[\s,]+/),
+  ];
+  if (value === '' || exceptions.some((exception) => covers(exception, url))) return undefined;
+  const proxy = parsed(value);
+  if (proxy !== undefined) return proxy;
+  const form = 'such as http://user:password@proxy:3128, with signs in the password written as %23 for #';
+  throw new StoreError('Refused', `${variable} must be a URL ${form}`);
+}
+
+/** They answer by who asks, so a proxy would get its own identity. */
+const identityServices = ['169.254.0.0/16', 'fd00:ec2::/32', 'metadata.google.internal'];
+
+const valueOf = (variable: string, environment: Environment): string =>
+  environment[variable]?.trim() || environment[variable.toLowerCase()]?.trim() || '';
+
+function parsed(value: string): URL | undefined {
+  const proxy = URL.parse(value.includes('://') ? value : `http://${value}`);
+  if (proxy === null || !/^https?:$/.test(proxy.protocol)) return undefined;
+  // A password with / or # has ended the host early.
+  if (`${proxy.pathname}${proxy.search}${proxy.hash}`.includes('@')) return undefined;
+  // Node throws at a % that encodes nothing.
+  proxy.username = encodeURIComponent(unescape(proxy.username));
+  proxy.password = encodeURIComponent(unescape(proxy.password));
+  return proxy;
+}
+
+/** An entry of NO_PROXY: `*`, an address, a range, or a domain with all names below it. Addresses and domains can have a port. */
+function covers(entry: string, url: URL): boolean {
+  if (entry === '*') return true;
+  const [, name = entry, port] = /^(\[.*\]|[^:]*):(\d+)$/.exec(entry) ?? [];
+  if (port !== undefined && Number(port) !== portOf(url)) return false;
+  const host = bare(url.hostname);
+  if (isIP(host) !== 0) return isInRange(host, bare(name));
+  const domain = bare(name).replace(/^\*?\./, '');
+  return domain !== '' && `.${host}`.endsWith(`.${domain}`);
+}
+
+function isInRange(address: string, range: string): boolean {
+  const [, first = '', bits] = /^([^/]*)(?:\/(\d+))?$/.exec(range) ?? [];
+  if (isIP(first) !== isIP(address)) return false;
+  const [family, allBits] = isIP(first) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const);
+  const length = Number(bits ?? allBits);
+  if (length > allBits) return false;
+  const list = new BlockList();
+  list.addSubnet(first, length, family);
+  return list.check(address, family);
+}
+
+const bare = (host: string): string => host.replace(/^\[|\]$|\.$/g, '');
+
+const portOf = ({ port, protocol }: URL): number => Number(port || (protocol === 'https:' ? 443 : 80));
+
+const proxies = (): readonly URL[] =>
+  ['HTTPS_PROXY', 'HTTP_PROXY'].flatMap((variable) => parsed(valueOf(variable, process.env)) ?? []);
+
+/** In each form that a message could have. */
+export const proxyPasswords = (): readonly string[] =>
+  proxies().flatMap(({ password }) => [password, unescape(password)]);
+
+/** Whether an error of Node is about a proxy. It has the name that DNS was asked for, or the address that did not answer. */
+export const isProxy = ({ hostname, address, port }: { hostname?: string; address?: string; port?: number }): boolean =>
+  proxies().some((proxy) => {
+    const host = bare(proxy.hostname);
+    return hostname === host || (port === portOf(proxy) && (isIP(host) === 0 || address === host));
+  });

@@ -1,0 +1,173 @@
+// The connection to a bucket of S3: keys or cloud identity, CA, proxy and region. Each request is one try.
+import type { AgentOptions } from 'node:https';
+import { Readable } from 'node:stream';
+import { getCACertificates } from 'node:tls';
+import { S3Client, type $Command, type S3ClientConfig, type S3ClientResolvedConfig } from '@aws-sdk/client-s3';
+import type { ServiceInputTypes, ServiceOutputTypes } from '@aws-sdk/client-s3';
+import { NodeHttpHandler } from '@smithy/node-http-handler';
+import type { Destination } from '../crd/destination.ts';
+import { StoreError } from '../errors.ts';
+import type { Patience } from './patience.ts';
+import { agentFor } from './proxy.ts';
+import { answerIn, IdentityError, withRequest } from './s3-failures.ts';
+import { readKey, readOptionalKey } from './secret.ts';
+
+export type Details = NonNullable<Destination['s3']>;
+
+export interface SecretFolders {
+  readonly credentials: string;
+  readonly ca: string;
+}
+
+type Command<I extends ServiceInputTypes, O extends ServiceOutputTypes> = $Command<
+  I,
+  O,
+  S3ClientResolvedConfig,
+  ServiceInputTypes,
+  ServiceOutputTypes
+>;
+
+export interface Bucket {
+  readonly details: Details;
+  readonly secrets: readonly string[];
+  /** Without a signal, the request has the time of one silence. `alive` is called while its body is sent. */
+  send<I extends ServiceInputTypes, O extends ServiceOutputTypes>(
+    command: Command<I, O>,
+    signal?: AbortSignal,
+    alive?: () => void,
+  ): Promise<O>;
+}
+
+export async function connect(details: Details, folders: SecretFolders, { silenceMs }: Patience): Promise<Bucket> {
+  const { credentialsSecret, caSecret } = details;
+  const keys = credentialsSecret === undefined ? undefined : await keysIn(folders.credentials, credentialsSecret);
+  const ca = caSecret === undefined ? undefined : await caIn(folders.ca, caSecret);
+  const handler = new Handler(trusting(ca), silenceMs);
+  let region = details.region ?? 'us-east-1';
+  const client = new S3Client({
+    ...configOf(details),
+    region: async () => region,
+    credentials: keys ?? cloudIdentity(region, ca, silenceMs),
+    requestHandler: handler,
+  });
+  /** A refusal can tell the time of the store, or the region of the bucket. */
+  function learnsFrom(error: unknown): boolean {
+    const { region: told, hasSetClock } = answerIn(error);
+    if (told === undefined || details.region !== undefined) return hasSetClock;
+    region = told;
+    return true;
+  }
+  return {
+    details,
+    secrets: keys === undefined ? [] : [keys.secretAccessKey, keys.sessionToken ?? ''],
+    async send(command, abortSignal, alive) {
+      if (abortSignal !== undefined && alive !== undefined) handler.watchers.set(abortSignal, alive);
+      const options = abortSignal === undefined ? {} : { abortSignal };
+      const once = () =>
+        client.send(command, options).catch((error: unknown) => {
+          throw withRequest(error, command);
+        });
+      return once().catch((error: unknown) => {
+        if (!learnsFrom(error)) throw error;
+        return once();
+      });
+    },
+  };
+}
+
+const configOf = ({ endpoint, pathStyle }: Details): S3ClientConfig => ({
+  ...(endpoint === undefined ? {} : { endpoint }),
+  forcePathStyle: pathStyle,
+  maxAttempts: 1,
+  // The upload chooses its checksums. A download has a digest in its manifest, which also holds for one of several ranges.
+  requestChecksumCalculation: 'WHEN_REQUIRED',
+  responseChecksumValidation: 'WHEN_REQUIRED',
+  // Some proxies refuse the header Expect.
+  expectContinueHeader: false,
+});
+
+/** Also by the names that AWS, Rook and MinIO give them. */
+async function keysIn(folder: string, secret: string) {
+  const sessionToken = await readOptionalKey(folder, 'sessionToken', 'AWS_SESSION_TOKEN');
+  const ofID = ['AWS_ACCESS_KEY_ID', 'AccessKey', 'CONSOLE_ACCESS_KEY', 'rootUser', 'MINIO_ROOT_USER'];
+  const ofKey = ['AWS_SECRET_ACCESS_KEY', 'SecretKey', 'CONSOLE_SECRET_KEY', 'rootPassword', 'MINIO_ROOT_PASSWORD'];
+  return {
+    accessKeyId: await readKey(folder, secret, 'accessKeyID', ...ofID),
+    secretAccessKey: await readKey(folder, secret, 'secretAccessKey', ...ofKey),
+    ...(sessionToken === undefined ? {} : { sessionToken }),
+  };
+}
+
+async function caIn(folder: string, secret: string): Promise<string> {
+  const ca = await readKey(folder, secret, 'ca.crt', 'tls.crt', 'public.crt');
+  if (/-----BEGIN [A-Z\d ]*CERTIFICATE-----/.test(ca)) return ca;
+  throw new StoreError('Refused', `ca.crt of the Secret ${secret} has no certificate in the form PEM`);
+}
+
+/** As in the tools of the stores, the CA need not be a root, and can be the certificate of the store itself. */
+const trusting = (ca: string | undefined, others: readonly string[] = []): AgentOptions =>
+  ca === undefined ? {} : { ca: [...others, ca], allowPartialTrustChain: true };
+
+/** From a client of its own, because the service for tokens has a public CA, unless it is part of the store or behind the same proxy. */
+function cloudIdentity(region: string, ca: string | undefined, silenceMs: number) {
+  const requestHandler = new Handler(trusting(ca, ca === undefined ? [] : getCACertificates()), silenceMs);
+  const { credentials } = new S3Client({ region, requestHandler }).config;
+  return () =>
+    credentials().catch((cause: unknown) => {
+      throw cause instanceof StoreError ? cause : new IdentityError(cause);
+    });
+}
+
+type Request = Parameters<NodeHttpHandler['handle']>[0];
+type Options = Parameters<NodeHttpHandler['handle']>[1];
+
+/** Sends each request on the way that its host needs. */
+class Handler extends NodeHttpHandler {
+  /** Who wants to know that the body of the request with this signal moves. */
+  readonly watchers = new WeakMap<object, () => void>();
+  readonly #byOrigin = new Map<string, NodeHttpHandler>();
+  readonly #tls: AgentOptions;
+  readonly #limitMs: number;
+
+  /** The limit is for requests without a signal. */
+  constructor(tls: AgentOptions, limitMs: number) {
+    super();
+    this.#tls = tls;
+    this.#limitMs = limitMs;
+  }
+
+  override async handle(request: Request, { abortSignal }: Options = {}) {
+    const signal = abortSignal ?? AbortSignal.timeout(this.#limitMs);
+    const alive = this.watchers.get(signal);
+    if (alive !== undefined && request.body instanceof Uint8Array)
+      request.body = Readable.from(slicesOf(request.body, alive), { objectMode: false });
+    const { response } = await this.#handlerFor(request).handle(request, { abortSignal: signal });
+    // The library would read it as an empty list.
+    const isPage = response.statusCode === 200 && response.headers['content-type']?.startsWith('text/html');
+    if (isPage !== true || request.query?.['prefix'] === undefined) return { response };
+    response.body.destroy();
+    throw new StoreError(
+      'Refused',
+      'The answer is a web page. `s3.endpoint` must have the address and port of the API',
+    );
+  }
+
+  #handlerFor({ protocol, hostname, port }: Request): NodeHttpHandler {
+    const origin = `${protocol}//${hostname}:${port ?? ''}`;
+    let handler = this.#byOrigin.get(origin);
+    if (handler === undefined) {
+      const agent = agentFor(new URL(origin), this.#tls);
+      handler = new NodeHttpHandler({ httpAgent: agent, httpsAgent: agent, socketTimeout: 0 });
+      this.#byOrigin.set(origin, handler);
+    }
+    return handler;
+  }
+}
+
+function* slicesOf(body: Uint8Array, alive: () => void): Generator<Uint8Array> {
+  const size = 256 * 1024;
+  for (let at = 0; at < body.length; at += size) {
+    alive();
+    yield body.subarray(at, at + size);
+  }
+}

@@ -1,0 +1,40 @@
+// Reads the keys of a Secret, which the Pod has as files in a folder.
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { StoreError } from '../errors.ts';
+
+/** Throws `Refused` if the Secret has the key under none of its names. */
+export async function readKey(folder: string, secret: string, key: string, ...otherNames: string[]): Promise<string> {
+  const value = await readOptionalKey(folder, key, ...otherNames);
+  if (value !== undefined) return value;
+  const keys = await keysIn(folder);
+  if (keys.length === 0) throw refused(`The Secret ${secret} does not exist, or has no value for ${key}.`);
+  throw refused(`The Secret ${secret} has no value for ${key}. Its keys are ${keys.slice(0, 5).join(', ')}.`);
+}
+
+const refused = (message: string): StoreError => new StoreError('Refused', message);
+
+/**
+ * The value of the first name that has one. Each tool spells the names in its own way, so case, `_` and `-` do not count. People make Secrets
+ * from files, so a line break at the end does not count either.
+ */
+export async function readOptionalKey(folder: string, ...names: string[]): Promise<string | undefined> {
+  const keys = await keysIn(folder);
+  const spellings = names.flatMap((name) => [name, ...keys.filter((key) => plain(key) === plain(name))]);
+  for (const key of spellings.filter((key) => keys.includes(key))) {
+    const value = (await readFile(join(folder, key), 'utf8')).trim();
+    if (value !== '') return value;
+  }
+  return undefined;
+}
+
+const plain = (name: string): string => name.toLowerCase().replace(/[_-]/g, '');
+
+/** The kubelet keeps its own entries in the folder, whose names begin with two dots. */
+async function keysIn(folder: string): Promise<readonly string[]> {
+  const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error;
+    return [];
+  });
+  return names.filter((name) => !name.startsWith('..')).sort();
+}

@@ -1,0 +1,31 @@
+// The size of the parts follows the size of the database.
+import { expect, test } from '@jest/globals';
+import { mostParts, partSizeFor } from '../../../src/stores/parts.ts';
+
+const [MiB, GiB] = [2 ** 20, 2 ** 30];
+const usualLimit = 256 * MiB;
+
+test.each([
+  [undefined, 8],
+  [0, 8],
+  [64 * GiB, 8],
+  [78 * GiB, 9],
+  [100 * GiB, 12],
+  [370 * GiB, 42],
+])('%d bytes have parts of %d MiB', (size, part) => {
+  expect(partSizeFor(size, usualLimit)).toBe(part * MiB);
+});
+
+test('data that grows by a twentieth fits into the parts', () => {
+  for (let size = GiB; size <= 5_000 * GiB; size *= 1.01)
+    expect(partSizeFor(size, 0) * mostParts).toBeGreaterThan(size * 1.05);
+});
+
+test('parts that do not fit into the memory are refused, with the limit that they need', () => {
+  expect(() => partSizeFor(400 * GiB, usualLimit)).toThrow(/limits\.memory` to 266Mi/);
+  expect(partSizeFor(400 * GiB, 266 * MiB)).toBe(46 * MiB);
+});
+
+test('a small limit refuses no usual database', () => {
+  expect(partSizeFor(8 * GiB, 128 * MiB)).toBe(8 * MiB);
+});
