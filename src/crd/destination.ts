@@ -10,9 +10,11 @@ const credentials = (keys: string) =>
     ),
   );
 
-const s3 = object('A bucket of Amazon S3, or of another store with the same API.', {
+const s3Fields = {
   bucket: text('Name of the bucket.', { minLength: 3, maxLength: 63 }),
-  region: Type.Optional(text('Region of the bucket. Default: us-east-1.', { maxLength: 64 })),
+  region: Type.Optional(
+    text('Region of the bucket. Default: us-east-1, or the region that the store answers with.', { maxLength: 64 }),
+  ),
   endpoint: Type.Optional(
     text('URL of the store, such as https://minio.example.com. Default: Amazon S3.', {
       maxLength: 512,
@@ -24,12 +26,44 @@ const s3 = object('A bucket of Amazon S3, or of another store with the same API.
   }),
   checksums: Type.Optional(
     choice(
-      'Always: the client adds a checksum to each part. WhenRequired: for stores that refuse these checksums. Default: WhenRequired with an endpoint, otherwise Always.',
+      'Always: the client adds a checksum to each part. WhenRequired: only if the bucket refuses a part without one, as with Object Lock. Default: WhenRequired with an endpoint, otherwise Always.',
       ['Always', 'WhenRequired'],
     ),
   ),
   caSecret: Type.Optional(text('Name of a Secret with the CA of the store, in ca.crt. Default: public CAs.')),
-  credentialsSecret: credentials('accessKeyID, secretAccessKey and optionally sessionToken'),
+  credentialsSecret: credentials(
+    'accessKeyID, secretAccessKey and optionally sessionToken. Names such as AWS_ACCESS_KEY_ID work too',
+  ),
+  storageClass: Type.Optional(
+    text('Storage class of the data, such as STANDARD_IA. Not one of an archive. Default: that of the bucket.', {
+      maxLength: 64,
+      rules: [
+        { rule: "self.matches('^[A-Za-z0-9_.-]+$')", message: messages.storageClassForm },
+        { rule: "!(self.upperAscii() in ['GLACIER', 'DEEP_ARCHIVE'])", message: messages.storageClassArchive },
+      ],
+    }),
+  ),
+  encryption: Type.Optional(
+    choice(
+      'Encryption by the store, for buckets whose policy demands that each write asks for it. Default: that of the bucket.',
+      ['AES256', 'aws:kms', 'aws:kms:dsse'],
+    ),
+  ),
+  kmsKeyID: Type.Optional(
+    text('ID, ARN or alias of the key for the encryption aws:kms or aws:kms:dsse. Default: the store chooses.', {
+      maxLength: 2048,
+      rules: [{ rule: "self.matches('^[!-~]+$')", message: messages.kmsKeyForm }],
+    }),
+  ),
+};
+
+const s3 = object('A bucket of Amazon S3, or of another store with the same API.', s3Fields, {
+  rules: [
+    {
+      rule: "!has(self.kmsKeyID) || (has(self.encryption) && self.encryption != 'AES256')",
+      message: messages.kmsKeyEncryption,
+    },
+  ],
 });
 
 const gcs = object('A bucket of Google Cloud Storage.', {

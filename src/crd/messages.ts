@@ -110,6 +110,11 @@ export const messages = {
   storePrefix: 'prefix must be names with / between them, such as production/etcd',
   storePrefixDots: 'prefix must not have . or .. as a name',
   storeDetails: 'set exactly the field of the type: s3, gcs, azure or volumeClaim',
+  storageClassForm: 'storageClass must be the name of a class of the store, such as STANDARD_IA',
+  storageClassArchive:
+    'nothing can be read back from an archive class. Choose one such as GLACIER_IR, or archive old snapshots with a lifecycle rule of the bucket',
+  kmsKeyForm: 'kmsKeyID must be the ID, ARN or alias of a key, without spaces',
+  kmsKeyEncryption: 'kmsKeyID needs encryption aws:kms or aws:kms:dsse',
   restoreDetails: 'set exactly the field of the source: snapshotName, scheduleName or location',
   restoreLocation: 'set manifest or cluster, and not both',
   restoreMemory:

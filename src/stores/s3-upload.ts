@@ -39,7 +39,7 @@ export async function upload(bucket: Bucket, name: string, body: AsyncIterable<U
 type Checksum = 'None' | 'MD5' | 'CRC32';
 
 /** What a write says about the object. */
-type Wishes = Pick<CreateMultipartUploadRequest, 'ACL'>;
+type Wishes = Pick<CreateMultipartUploadRequest, 'ACL' | 'ServerSideEncryption' | 'SSEKMSKeyId' | 'StorageClass'>;
 
 /** The end of a part is still in the buffers of the system and of proxies when the last byte has left the agent. */
 const partSlowness = 2;
@@ -63,7 +63,7 @@ class Upload {
   async put(Body: Uint8Array): Promise<void> {
     const { details } = this.#bucket;
     await this.#refuseIfTaken();
-    await withWishes((wishes) =>
+    await withWishes(details, this.#object.Key, (wishes) =>
       withCondition((condition) =>
         withChecksum(details, (checksum) => {
           const input = { ...this.#object, ...wishes, ...condition, ...checksumOf(Body, checksum), Body };
@@ -89,7 +89,7 @@ class Upload {
     return withChecksum(details, async (checksum) => {
       // An upload has one kind of checksum from its start.
       await this.abort();
-      const { UploadId } = await withWishes((wishes) => {
+      const { UploadId } = await withWishes(details, this.#object.Key, (wishes) => {
         const input = { ...this.#object, ...wishes, ...(checksum === 'CRC32' ? crc32 : {}) };
         return this.#ask((signal) => this.#bucket.send(new CreateMultipartUploadCommand(input), signal));
       });
@@ -178,12 +178,23 @@ function withCondition<T>(write: (condition: { readonly IfNoneMatch?: '*' }) => 
   });
 }
 
-/** The policy of a bucket in another account often insists that the owner of the bucket gets the object. */
-function withWishes<T>(write: (wishes: Wishes) => Promise<T>): Promise<T> {
-  return write({}).catch((error: unknown) => {
-    if (answerIn(error).name !== 'AccessDenied') throw error;
-    return write({ ACL: 'bucket-owner-full-control' }).catch(keep(error));
-  });
+/**
+ * A manifest is small and often read, so it gets the storage class only if a policy insists. The policy of a bucket in another account often
+ * insists that the owner of the bucket gets the object.
+ */
+async function withWishes<T>(details: Details, name: string, write: (wishes: Wishes) => Promise<T>): Promise<T> {
+  const { encryption: ServerSideEncryption, kmsKeyID: SSEKMSKeyId, storageClass } = details;
+  // The type has only the classes of AWS, and other stores have their own.
+  const all: Wishes = { ServerSideEncryption, SSEKMSKeyId, ...Object({ StorageClass: storageClass }) };
+  const spared = name.endsWith('.json') && storageClass !== undefined ? [{ ...all, StorageClass: undefined }] : [];
+  const isDenied = (error: unknown): boolean => answerIn(error).name === 'AccessDenied';
+  const [first, ...others] = [...spared, all, { ...all, ACL: 'bucket-owner-full-control' } as const];
+  const next = (tried: Promise<T>, wishes: Wishes): Promise<T> =>
+    tried.catch((error: unknown) => {
+      if (!isDenied(error)) throw error;
+      return write(wishes).catch(keep(error));
+    });
+  return others.reduce(next, write(first));
 }
 
 /** If a guess is refused too, the refusal before it is the one to report. */

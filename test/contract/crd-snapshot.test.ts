@@ -31,6 +31,7 @@ const stored = async () => (await ground.api.get(`${snapshots}/now`)).object;
 
 const volume = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } };
 const s3 = { type: 'S3', prefix: 'production/etcd', s3: { bucket: 'backups', endpoint: 'https://minio.example.com' } };
+const s3With = (fields: Written): Written => ({ destination: { ...s3, s3: { ...s3.s3, ...fields } } });
 
 describe('taken', () => {
   test('a snapshot of the cluster alone, with the defaults', async () => {
@@ -51,6 +52,10 @@ describe('taken', () => {
   test.each<[string, Written]>([
     ['a volume', { destination: volume }],
     ['a bucket', { destination: s3, encryption: { recipients: ['age1qqqqqq'] } }],
+    [
+      'a bucket with a class and a key',
+      s3With({ storageClass: 'GLACIER_IR', encryption: 'aws:kms', kmsKeyID: 'alias/a' }),
+    ],
   ])('%s as destination, in a snapshot and in a cluster', async (_, fields) => {
     expect((await create(fields)).message).toBe('');
     const cluster = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' } };
@@ -70,6 +75,11 @@ describe('refused', () => {
     ['a prefix that begins with a slash', { destination: { ...volume, prefix: '/etcd' } }, messages.storePrefix],
     ['a prefix with a dot as a name', { destination: { ...volume, prefix: './etcd' } }, messages.storePrefixDots],
     ['a prefix that leaves the store', { destination: { ...volume, prefix: 'etcd/..' } }, messages.storePrefixDots],
+    ['an archive class', s3With({ storageClass: 'Glacier' }), messages.storageClassArchive],
+    ['a class with a space', s3With({ storageClass: 'STANDARD IA' }), messages.storageClassForm],
+    ['a key without encryption', s3With({ kmsKeyID: 'a' }), messages.kmsKeyEncryption],
+    ['a key for AES256', s3With({ encryption: 'AES256', kmsKeyID: 'a' }), messages.kmsKeyEncryption],
+    ['a key with a line break', s3With({ encryption: 'aws:kms', kmsKeyID: 'a\n' }), messages.kmsKeyForm],
     ['a private key', { encryption: { recipients: ['AGE-SECRET-KEY-1QQ'] } }, messages.recipient],
     ['a timeout without a unit', { timeout: '60' }, messages.snapshotTimeout],
   ])('%s', async (_, spec, says) => {

@@ -120,6 +120,9 @@ spec:
                           optionalOldSelf: true
                     s3:
                       description: A bucket of Amazon S3, or of another store with the same API.
+                      x-kubernetes-validations:
+                        - rule: "!has(self.kmsKeyID) || (has(self.encryption) && self.encryption != 'AES256')"
+                          message: kmsKeyID needs encryption aws:kms or aws:kms:dsse
                       type: object
                       properties:
                         bucket:
@@ -130,7 +133,7 @@ spec:
                         region:
                           type: string
                           maxLength: 64
-                          description: "Region of the bucket. Default: us-east-1."
+                          description: "Region of the bucket. Default: us-east-1, or the region that the store answers with."
                         endpoint:
                           type: string
                           maxLength: 512
@@ -147,7 +150,7 @@ spec:
                           enum:
                             - Always
                             - WhenRequired
-                          description: "Always: the client adds a checksum to each part. WhenRequired: for stores that refuse these checksums. Default: WhenRequired with an endpoint, otherwise Always."
+                          description: "Always: the client adds a checksum to each part. WhenRequired: only if the bucket refuses a part without one, as with Object Lock. Default: WhenRequired with an endpoint, otherwise Always."
                         caSecret:
                           type: string
                           maxLength: 253
@@ -155,7 +158,30 @@ spec:
                         credentialsSecret:
                           type: string
                           maxLength: 253
-                          description: "Name of a Secret in the same namespace, with accessKeyID, secretAccessKey and optionally sessionToken. Default: the cloud identity of the ServiceAccount in backup.agent."
+                          description: "Name of a Secret in the same namespace, with accessKeyID, secretAccessKey and optionally sessionToken. Names such as AWS_ACCESS_KEY_ID work too. Default: the cloud identity of the ServiceAccount in backup.agent."
+                        storageClass:
+                          type: string
+                          maxLength: 64
+                          description: "Storage class of the data, such as STANDARD_IA. Not one of an archive. Default: that of the bucket."
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[A-Za-z0-9_.-]+$')
+                              message: storageClass must be the name of a class of the store, such as STANDARD_IA
+                            - rule: "!(self.upperAscii() in ['GLACIER', 'DEEP_ARCHIVE'])"
+                              message: nothing can be read back from an archive class. Choose one such as GLACIER_IR, or archive old snapshots with a lifecycle rule of the bucket
+                        encryption:
+                          type: string
+                          enum:
+                            - AES256
+                            - aws:kms
+                            - aws:kms:dsse
+                          description: "Encryption by the store, for buckets whose policy demands that each write asks for it. Default: that of the bucket."
+                        kmsKeyID:
+                          type: string
+                          maxLength: 2048
+                          description: "ID, ARN or alias of the key for the encryption aws:kms or aws:kms:dsse. Default: the store chooses."
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[!-~]+$')
+                              message: kmsKeyID must be the ID, ARN or alias of a key, without spaces
                       required:
                         - bucket
                     gcs:
