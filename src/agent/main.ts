@@ -57,7 +57,6 @@ async function performWithStore(
     etcd: createEtcd({ findIdentity }),
     connectMs: 30_000,
     openSnapshot: snapshotOpener(findIdentity),
-    partMs: 600_000,
     now: Date.now,
   });
 }

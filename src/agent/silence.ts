@@ -16,19 +16,3 @@ export async function* withinTime<T>(
     yield next.value;
   }
 }
-
-/** The pieces of the source. Calls `late` when the reader takes longer to ask for the next piece. */
-export async function* readWithinTime<T>(
-  source: AsyncIterable<T>,
-  milliseconds: number,
-  late: () => void,
-): AsyncGenerator<T> {
-  for await (const piece of source) {
-    const timer = setTimeout(late, milliseconds);
-    try {
-      yield piece;
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-}

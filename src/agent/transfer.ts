@@ -1,4 +1,5 @@
-// Moves the database from etcd into the store, and reads it back.
+// Moves the database from etcd into the store, and reads it back. Only etcd is watched: the store bridges outages, and ends its calls itself.
+// Meanwhile nobody reads the stream of etcd, and etcd waits.
 import { createHash } from 'node:crypto';
 import { Readable, pipeline } from 'node:stream';
 import { constants, createZstdCompress } from 'node:zlib';
@@ -7,7 +8,7 @@ import type { Store } from '../stores/store.ts';
 import { CheckedStream, type Database } from './check-stream.ts';
 import { Failure, refusal, storeError, wordsOf } from './failure.ts';
 import type { ReadyMember } from './member.ts';
-import { readWithinTime, withinTime } from './silence.ts';
+import { withinTime } from './silence.ts';
 import type { Manifest, SnapshotTask } from './task.ts';
 
 export interface ReadTools {
@@ -15,14 +16,12 @@ export interface ReadTools {
   readonly progress: (percent: number) => void;
   /** Aborted when the Pod must end. */
   readonly stopping: AbortSignal;
-  /** How long etcd or the store can be silent, in milliseconds. */
-  readonly silenceMs: number;
 }
 
 export interface TransferTools extends ReadTools {
   readonly openSnapshot: OpenSnapshot;
-  /** How long the store can take to accept more, in milliseconds. Longer than a silence: clients send parts of 8 MiB, also on slow connections. */
-  readonly partMs: number;
+  /** How long etcd can be silent, in milliseconds. */
+  readonly silenceMs: number;
 }
 
 /** The object as it was written. */
@@ -37,7 +36,7 @@ export async function storeDatabase(
   { at, status }: ReadyMember,
   name: string,
 ): Promise<{ readonly database: Database; readonly object: Stored }> {
-  const { store, openSnapshot, stopping, silenceMs, partMs } = tools;
+  const { store, openSnapshot, stopping, silenceMs } = tools;
   const size = Number(status.dbSize);
   // The member has applied no writes while it computed the hash.
   const stream = await openSnapshot(at, readingMs(size));
@@ -46,14 +45,10 @@ export async function storeDatabase(
   const silent = () => new Failure('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
   const checked = new CheckedStream(joinPieces(withinTime(stream.pieces, silenceMs, silent)), stream.revision);
   const measure = new Measure();
-  const { promise: stuck, reject } = Promise.withResolvers<never>();
-  const body = readWithinTime(measure.pass(pack(checked, task)), partMs, () =>
-    reject(new Failure('StoreUnreachable', `The store accepted nothing for ${partMs / 1000} s.`)),
-  );
   const done = task.verify === 'None' ? 100 : storedPercent;
   using _ = reporting(tools, () => checked.progress * done);
   try {
-    await Promise.race([store.write(name, body), stuck]);
+    await store.write(name, measure.pass(pack(checked, task)), size);
   } finally {
     stopping.removeEventListener('abort', cancel);
     cancel();
@@ -119,10 +114,9 @@ export async function verifyObject(object: Stored, tools: TransferTools): Promis
   throw new Failure('DigestMismatch', 'The store returned other data than the agent had stored.');
 }
 
-/** The content of an object. Throws if the store is silent, or if the Pod must end. */
-export async function* readObject(name: string, { store, stopping, silenceMs }: ReadTools): AsyncGenerator<Uint8Array> {
-  const silent = () => new Failure('StoreUnreachable', `The store returned nothing for ${silenceMs / 1000} s.`);
-  for await (const piece of withinTime(store.read(name), silenceMs, silent)) {
+/** The content of an object. Throws if the Pod must end. */
+export async function* readObject(name: string, { store, stopping }: ReadTools): AsyncGenerator<Uint8Array> {
+  for await (const piece of store.read(name)) {
     stopping.throwIfAborted();
     yield piece;
   }

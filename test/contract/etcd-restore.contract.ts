@@ -36,7 +36,7 @@ export function restoreContract(minor: Minor): void {
       const identity = await generateX25519Identity();
       await writeFile(join(identities, 'key.txt'), `# created today\n${identity}\n`);
       const stopping = new AbortController().signal;
-      tools = { store: saved, identities, progress: () => undefined, stopping, silenceMs: 20_000 };
+      tools = { store: saved, identities, progress: () => undefined, stopping };
       const old = ground.place('old');
       ground.start(old, { state: 'new', members: [old], token: 'old' });
       await ready(old);
@@ -80,7 +80,7 @@ export function restoreContract(minor: Minor): void {
           startTime: '2026-12-18T03:00:00Z',
           earliestTime: '2026-12-18T03:00:00Z',
         },
-        { ...tools, etcd: ground.etcd, openSnapshot: snapshotOpener(), now: Date.now, connectMs: 0, partMs: 20_000 },
+        { ...tools, etcd: ground.etcd, openSnapshot: snapshotOpener(), now: Date.now, connectMs: 0, silenceMs: 20_000 },
       );
       if (!answer.ok || answer.manifest === undefined) throw new Error(JSON.stringify(answer));
       return { manifest: answer.manifest, manifestName: answer.manifestName ?? '' };

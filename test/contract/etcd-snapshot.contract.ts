@@ -64,7 +64,6 @@ export function snapshotContract(minor: Minor): void {
       stopping: new AbortController().signal,
       connectMs: 0,
       silenceMs: 20_000,
-      partMs: 20_000,
     });
 
     const take = async (place: Place): Promise<Manifest> => {

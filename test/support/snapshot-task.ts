@@ -53,5 +53,4 @@ export const toolsWith = (store: Store): Tools => ({
   stopping: new AbortController().signal,
   connectMs: 0,
   silenceMs: 60_000,
-  partMs: 60_000,
 });

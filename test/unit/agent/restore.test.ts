@@ -38,7 +38,6 @@ beforeEach(async () => {
     identities,
     progress: () => undefined,
     stopping: new AbortController().signal,
-    silenceMs: 60_000,
   };
   task = {
     kind: 'Fetch',

@@ -1,13 +1,14 @@
 // What the agent stores, and what it never leaves behind. The snapshots are of real members, and store and member are fakes.
 import { Readable } from 'node:stream';
 import { zstdDecompressSync } from 'node:zlib';
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { Decrypter, generateHybridIdentity, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { answerTo } from '../../../src/agent/failure.ts';
 import { takeSnapshot, type Tools } from '../../../src/agent/take-snapshot.ts';
 import type { Answer, SnapshotTask } from '../../../src/agent/task.ts';
 import { EtcdError, StoreError, type EtcdCode } from '../../../src/errors.ts';
 import type { DataHash, Status } from '../../../src/etcd/etcd.ts';
+import type { Store } from '../../../src/stores/store.ts';
 import { databaseFile, piecesOf } from '../../support/databases.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
 import { data, manifest, own, status, task } from '../../support/snapshot-task.ts';
@@ -55,7 +56,6 @@ beforeEach(() => {
     stopping: new AbortController().signal,
     connectMs: 0,
     silenceMs: 60_000,
-    partMs: 60_000,
   };
 });
 
@@ -97,6 +97,13 @@ describe('a snapshot', () => {
     await take();
     expect(store.changes).toEqual([`write ${data}`, `write ${manifest}`]);
     expect(calls).toEqual(['status', 'hash 240', 'open', 'cancel']);
+  });
+
+  test('tells the store the size of the database, for the size of its parts', async () => {
+    const write = jest.fn<Store['write']>(store.write.bind(store));
+    store.write = write;
+    await take();
+    expect(write).toHaveBeenCalledWith(data, expect.anything(), 573_440);
   });
 
   test('without compression is the file itself', async () => {
@@ -248,19 +255,6 @@ describe('nothing is left when', () => {
       await new Promise(() => undefined);
     };
     expect(await take()).toMatchObject({ reason: 'SnapshotInterrupted', message: 'Etcd sent nothing for 0.05 s.' });
-    expectNothing();
-  });
-
-  test('the store is silent', async () => {
-    tools = { ...tools, partMs: 50 };
-    store.write = async (_, body) => {
-      await body[Symbol.asyncIterator]().next();
-      await new Promise(() => undefined);
-    };
-    expect(await take()).toMatchObject({
-      reason: 'StoreUnreachable',
-      message: 'The store accepted nothing for 0.05 s.',
-    });
     expectNothing();
   });
 

@@ -34,7 +34,6 @@ test.each([
     identities: releasedPath('snapshots/identities'),
     progress: () => undefined,
     stopping: new AbortController().signal,
-    silenceMs: 60_000,
   });
   expect(answer).toMatchObject({ ok: true, manifest: { snapshot: { name } } });
   const file = await readFile(restorePaths(task.folder).snapshot);
