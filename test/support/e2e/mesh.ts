@@ -7,7 +7,9 @@ const untilStopped = (code: number): string => `trap 'exit ${String(code)}' TERM
 function container(list: string, name: string, image: string, script: string, more = ''): string {
   const type = `Object.spec.${list}`;
   const capabilities = `${type}.securityContext.capabilities{drop: ["ALL"]}`;
-  const security = `${type}.securityContext{allowPrivilegeEscalation: false, capabilities: ${capabilities}}`;
+  const seccomp = `${type}.securityContext.seccompProfile{type: "RuntimeDefault"}`;
+  const restricted = `runAsNonRoot: true, allowPrivilegeEscalation: false, seccompProfile: ${seccomp}`;
+  const security = `${type}.securityContext{${restricted}, capabilities: ${capabilities}}`;
   const command = JSON.stringify(['/bin/busybox', 'sh', '-c', script]);
   return `${type}{name: "${name}", image: "${image}", command: ${command}, securityContext: ${security}${more}}`;
 }
@@ -17,14 +19,11 @@ const add = (path: string, value: string): string => `JSONPatch{op: "add", path:
 /** For all Pods but members. `image`: of busybox. */
 export function meshPolicy(image: string): object {
   const native = container('initContainers', 'mesh-native', image, untilStopped(2), ', restartPolicy: "Always"');
-  const additions = [
-    add('initContainers/0', native),
-    add('initContainers/-', container('initContainers', 'mesh-init', image, 'exit 0')),
-    add('containers/0', container('containers', 'mesh-classic', image, untilStopped(1))),
-  ];
+  const init = container('initContainers', 'mesh-init', image, 'exit 0');
+  const around = `${add('initContainers/0', native)}, ${add('initContainers/-', init)}`;
   const expressions = [
-    `has(object.spec.initContainers) ? [] : [${add('initContainers', '[]')}]`,
-    `[${additions.join()}]`,
+    `has(object.spec.initContainers) ? [${around}] : [${add('initContainers', '[]')}, ${around}]`,
+    `[${add('containers/0', container('containers', 'mesh-classic', image, untilStopped(1)))}]`,
   ];
   const isNoMember = `!has(object.metadata.labels) || !('${labels.member}' in object.metadata.labels)`;
   return {
