@@ -8,6 +8,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, readFile, rm, watch } from 'node:fs/promises';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
@@ -68,14 +69,14 @@ async function put(key: string, value: Buffer): Promise<void> {
   if (!answer.ok) throw new Error(await answer.text());
 }
 
-function start(work: Task): ChildProcess {
+function start(work: Task, variables: object = {}): ChildProcess {
   const program = ['--disable-warning=ExperimentalWarning', 'src/agent/main.ts', join(root, 'answer'), root];
-  const env = { [taskVariable]: JSON.stringify(work) };
+  const env = { ...variables, [taskVariable]: JSON.stringify(work) };
   return spawn(process.execPath, program, { env, stdio: ['ignore', 'inherit', 'ignore'] });
 }
 
-async function run(work: Task): Promise<{ readonly code: unknown; readonly answer: Answer }> {
-  const [code] = await once(start(work), 'exit');
+async function run(work: Task, variables?: object): Promise<{ readonly code: unknown; readonly answer: Answer }> {
+  const [code] = await once(start(work, variables), 'exit');
   return { code, answer: await answerIn() };
 }
 
@@ -141,4 +142,24 @@ test('an agent whose Pod is stopped says so, and leaves nothing', async () => {
     message: expect.stringContaining('Pod'),
   });
   expect(await readdir(folder)).toEqual([]);
+});
+
+test('no call to a member goes through the proxy for the store', async () => {
+  let connections = 0;
+  await using proxy = createServer((socket) => {
+    connections += 1;
+    socket.resume().end('HTTP/1.1 502 Bad Gateway\r\nContent-Length: 0\r\n\r\n');
+  }).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  const url = `http://127.0.0.1:${String(Object(proxy.address()).port)}`;
+  const names = ['HTTP_PROXY', 'HTTPS_PROXY', 'http_proxy', 'https_proxy', 'grpc_proxy'];
+  const variables = { ...Object.fromEntries(names.map((name) => [name, url])), NODE_USE_ENV_PROXY: '1' };
+  const { answer } = await run({ ...task, verify: 'Restore' }, variables);
+  const manifest = answer.ok ? (answer.manifestName ?? '') : '';
+  const { destination } = task;
+  const compared = await run(
+    { kind: 'Compare', destination, manifest, peerURL: `http://${place.host}:2380` },
+    variables,
+  );
+  expect([answer.ok, compared.answer, connections]).toEqual([true, { ok: true }, 0]);
 });
