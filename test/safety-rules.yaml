@@ -11,6 +11,8 @@ test/unit/agent/copy-member.test.ts:
   - all entries of the old log count as committed
 test/unit/agent/earlier-attempts.test.ts:
   - a snapshot whose manifest cannot be read is not deleted as rubbish
+test/unit/agent/find-again.test.ts:
+  - an EtcdSnapshot that came back never gets the data of another one with its name
 test/unit/agent/find-snapshot.test.ts:
   - the newest snapshot to restore is not one of a corrupt cluster
   - a lost cluster is not restored from an empty one with its name
@@ -133,6 +135,8 @@ test/unit/cluster/loop-restore-in-place.test.ts:
   - an etcd cluster whose data was replaced never comes back
   - the restored PVC belongs to no member while old members serve
   - a restore in place waits for a valid spec
+test/unit/cluster/loop-restore-waits.test.ts:
+  - a cluster does not start with an older snapshot while a newer one is being found
 test/unit/cluster/loop-restore.test.ts:
   - a cluster that waits for its snapshot does not start empty
 test/unit/cluster/loop-set-back.test.ts:
@@ -494,6 +498,8 @@ test/unit/kube/lease.test.ts:
 test/unit/kube/namespace-leases.test.ts:
   - of two operators for all namespaces, one does nothing at all
   - no write begins where another operator can work
+test/unit/operation/come-back.test.ts:
+  - an operation that came back from a backup changes nothing
 test/unit/operation/controller.test.ts:
   - one operator works in a namespace
 test/unit/operation/on-members.test.ts:
@@ -513,6 +519,9 @@ test/unit/schedule/loop.test.ts:
 test/unit/schedule/plan.test.ts:
   - corrupt snapshots do not replace good ones
   - the snapshots of a deleted cluster stay
+test/unit/snapshot/come-back.test.ts:
+  - an EtcdSnapshot that came back never saves a cluster
+  - an EtcdSnapshot that came back never deletes its data
 test/unit/snapshot/deletion.test.ts:
   - the data of snapshots outlives the namespace
   - the data of snapshots outlives the CRD

@@ -18,10 +18,10 @@ rules:
   - apiGroups: [etcdoperator.dev]
     resources: [etcdclusters/finalizers]
     verbs: [update]
-  # The operator deletes EtcdOperations after spec.ttlAfterFinished.
+  # The operator deletes EtcdOperations after spec.ttlAfterFinished. The patch notes on each one that it has run, for the case that a backup brings it back.
   - apiGroups: [etcdoperator.dev]
     resources: [etcdoperations]
-    verbs: [get, list, watch, delete]
+    verbs: [get, list, watch, patch, delete]
   - apiGroups: [etcdoperator.dev]
     resources: [etcdoperations/status]
     verbs: [patch]

@@ -21,7 +21,7 @@ function newest({ destination, cluster }: FetchTask, store: Store): Promise<Foun
 }
 
 /** Needs only the right to read. */
-async function named(manifestName: string, store: Store): Promise<Found> {
+export async function named(manifestName: string, store: Store): Promise<Found> {
   const manifest = await readManifest(manifestName, store).catch(refusal);
   if (manifest instanceof StoreError) throw await whyRefused('manifest', manifestName, manifest, store);
   const name = dataOf(manifestName, manifest);

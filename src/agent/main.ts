@@ -11,6 +11,7 @@ import { answerTo, Failure } from './failure.ts';
 import { compareRestored } from './compare-restored.ts';
 import { copyMember, readLogOf, saveCopy } from './copy-member.ts';
 import { fetchSnapshot } from './fetch-snapshot.ts';
+import { findAgain } from './find-again.ts';
 import { finishRestore } from './finish-restore.ts';
 import { readIdentity } from './identity.ts';
 import type { Patience } from './once-started.ts';
@@ -49,6 +50,7 @@ async function performWithStore(
     volume: join(root, volumeFolder),
   });
   if (task.kind === 'Delete') return removeSnapshot(task, store);
+  if (task.kind === 'Find') return findAgain(task, store);
   if (task.kind === 'Compare') return compareRestored(task, { ...waiting, store });
   const tools = { ...waiting, store, progress: (progressPercent: number) => say({ progressPercent }) };
   if (task.kind === 'Fetch') return fetchSnapshot(task, { ...tools, identities: join(root, identitiesFolder) });

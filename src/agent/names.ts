@@ -39,7 +39,7 @@ export function manifestsIn(names: readonly string[]): readonly string[] {
 }
 
 /** The time in the name of a manifest. */
-const startIn = (manifest: string): string => manifest.slice(manifest.lastIndexOf('_') + 1);
+export const startIn = (manifest: string): string => manifest.slice(manifest.lastIndexOf('_') + 1);
 
 /** The data of this manifest has one of these names. */
 export function dataNames(manifest: string): readonly string[] {

@@ -64,6 +64,19 @@ export interface DeletionTask {
   readonly manifest: string;
 }
 
+/** Finds the snapshot of an EtcdSnapshot that has lost its status. Changes nothing in the store. */
+export interface FindTask {
+  readonly kind: 'Find';
+  readonly destination: Destination;
+  /** Without the UID that the EtcdSnapshot had, only the name counts, and the namespace was possibly another one. */
+  readonly snapshot: { readonly name: string; readonly uid?: string };
+  readonly cluster: ObjectName;
+  /** Where the last known attempt has stored its manifest. */
+  readonly manifest?: string;
+  /** RFC 3339: when the EtcdSnapshot came back. */
+  readonly backTime: string;
+}
+
 /** Downloads a snapshot to the volume of the member that will be restored. The command in src/etcd/restore.ts follows, and then Finish. */
 export interface FetchTask extends RestoredVolume {
   readonly kind: 'Fetch';
@@ -129,7 +142,7 @@ export interface RestoredVolume {
 }
 
 export type Task =
-  SnapshotTask | DeletionTask | FetchTask | FinishTask | CompareTask | CopyTask | SaveTask | ReadLogTask;
+  SnapshotTask | DeletionTask | FindTask | FetchTask | FinishTask | CompareTask | CopyTask | SaveTask | ReadLogTask;
 
 interface ObjectName {
   readonly namespace: string;

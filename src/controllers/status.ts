@@ -1,5 +1,8 @@
 // Writes the status of an object under the resourceVersion that was read. This protects two operators from each other: the one with the older
 // view gets a Conflict, and observes again.
+import { annotations } from '../crd/labels.ts';
+import { isRefusal } from '../errors.ts';
+import { orAbsent } from '../kube/absent.ts';
 import type { Kube } from '../kube/kube.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../kube/objects.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
@@ -31,4 +34,21 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
     'status',
   );
   return { ...object, metadata: written.metadata, status: written.status };
+}
+
+/** The part of the status that a backup of the object keeps (crd/origin.ts). A policy or an older role that refuses this stops no work. */
+export async function writeNote<T extends KubeObject>(
+  kube: Kube,
+  kind: Kind<T>,
+  object: T,
+  note: string,
+): Promise<void> {
+  const { namespace = '', name = '', uid = '' } = object.metadata ?? {};
+  try {
+    await orAbsent(
+      kube.patch(kind, { namespace, name }, { metadata: { uid, annotations: { [annotations.origin]: note } } }),
+    );
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+  }
 }

@@ -76,6 +76,8 @@ export const annotations = {
   medium: `${group}/medium`,
   /** On a Pod: a change makes the kubelet look at the Pod at once. */
   touched: `${group}/touched`,
+  /** On an EtcdSnapshot and an EtcdOperation: which object the operator has worked on, and where its data is. Backup tools keep this. */
+  origin: `${group}/origin`,
   /** On an EtcdCluster: the same as spec.paused. */
   paused: `${group}/paused`,
 } as const;

@@ -4,6 +4,7 @@ import { byHand } from './by-hand.ts';
 import { changeOfFive, changeOfOne, changeOfThree, changeThatFails } from './change.ts';
 import { claimDeleted } from './claim-deleted.ts';
 import { coldStart } from './cold-start.ts';
+import { snapshotsComeBack } from './come-back.ts';
 import { corrupt } from './corrupt.ts';
 import { correctedSpecs } from './corrected-specs.ts';
 import { create } from './create.ts';
@@ -102,6 +103,7 @@ export const scenarios: readonly Scenario[] = [
   restoreWithUsers,
   snapshot,
   snapshotInS3,
+  snapshotsComeBack,
   changeOfOne,
   restartOfOne,
   sideBySide,

@@ -80,7 +80,7 @@ helm.sh/resource-policy: keep
   verbs: [update]
 - apiGroups: [etcdoperator.dev]
   resources: [etcdoperations]
-  verbs: [get, list, watch, delete]
+  verbs: [get, list, watch, patch, delete]
 - apiGroups: [etcdoperator.dev]
   resources: [etcdoperations/status]
   verbs: [patch]

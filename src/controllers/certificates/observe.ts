@@ -3,6 +3,7 @@ import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
+import { cameBack } from '../../crd/origin.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { clientPort, peerPort } from '../../etcd/arguments.ts';
 import { orAbsent, orUnknown } from '../../kube/absent.ts';
@@ -165,6 +166,7 @@ async function rotationOf(
   const found = await orUnknown(kube.list(etcdOperations, { namespace }));
   const asked = (found?.items ?? [])
     .filter(({ spec, status }) => spec.clusterName === name && isOpenRotation(spec.type, status?.completionTime))
+    .filter((operation) => !cameBack(operation))
     .map(({ metadata }) => milliseconds(metadata?.creationTimestamp ?? ''))
     // The clock of the API server can be ahead. A CA that is created now would count as older than the operation.
     .filter((createdAt) => createdAt <= now);

@@ -1,11 +1,12 @@
 // The controller of EtcdOperations. It reports their progress: the controller of clusters does what an operation asks for.
 import type { EtcdOperation } from '../../crd/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
+import { missingNote } from '../../crd/origin.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import type { Told } from '../../kube/events.ts';
 import type { Controller, ControllerOptions } from '../loop.ts';
 import { startController, type SmallController } from '../passes.ts';
-import type { Writer } from '../status.ts';
+import { writeNote, type Writer } from '../status.ts';
 import { observeOperation } from './observe.ts';
 import type { ObservedOperation } from './observed.ts';
 import { planOperation, type OperationPlan } from './plan.ts';
@@ -31,16 +32,21 @@ function operationEvent(plan: OperationPlan): Told | undefined {
   return { type: kind === 'stalled' || kind === 'refused' ? 'Warning' : 'Normal', reason, message };
 }
 
-/** Deletes an operation after its time to live. */
+/** Notes that the operator has seen the operation, and deletes it after its time to live. */
 async function actOnOperation(
   { kube, mayWrite }: Writer,
-  { metadata }: EtcdOperation,
+  operation: EtcdOperation,
   plan: OperationPlan,
 ): Promise<void> {
-  if (plan.kind !== 'delete') return;
-  const { name = '', namespace = '', uid = '' } = metadata ?? {};
-  mayWrite(namespace);
-  await kube.delete(etcdOperations, { namespace, name }, uid);
+  const { name = '', namespace = '', uid = '' } = operation.metadata ?? {};
+  const note = missingNote(operation);
+  if (plan.kind === 'delete') {
+    mayWrite(namespace);
+    await kube.delete(etcdOperations, { namespace, name }, uid);
+  } else if (note !== undefined) {
+    mayWrite(namespace);
+    await writeNote(kube, etcdOperations, operation, note);
+  }
 }
 
 const inProgressMs = 1_000;

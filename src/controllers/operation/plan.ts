@@ -2,6 +2,7 @@
 // function below. The work itself is a rule of the cluster, which sees that the operation exists. Pure.
 import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
 import type { OperationType } from '../../crd/etcdoperation.ts';
+import { cameBack } from '../../crd/origin.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import { restoreReasons } from '../../crd/reasons/restore.ts';
 import { snapshotReasons } from '../../crd/reasons/snapshot.ts';
@@ -38,6 +39,7 @@ export function planOperation(o: ObservedOperation): OperationPlan {
   const { metadata, spec, status } = o.operation;
   if (metadata?.deletionTimestamp !== undefined) return { kind: 'over' };
   if (status?.completionTime !== undefined) return afterwards(o, milliseconds(status.completionTime));
+  if (cameBack(o.operation)) return refused('CameBack', fromBackup);
   const decide = known[spec.type];
   if (decide === undefined) return stalled('UnknownType', unknownType(spec.type));
   if (o.cluster !== undefined) return decide(o, o.cluster);
@@ -46,6 +48,9 @@ export function planOperation(o: ObservedOperation): OperationPlan {
     `Namespace ${metadata?.namespace ?? ''} has no EtcdCluster ${spec.clusterName}. Create the cluster, or delete this operation.`,
   );
 }
+
+const fromBackup =
+  'this operation came back from a backup without its status. To run the task again, create another operation';
 
 const unknownType = (type: string): string =>
   `This operator is too old for the type ${type}, and does nothing. Upgrade the operator, or delete this operation.`;

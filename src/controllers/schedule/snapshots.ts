@@ -2,6 +2,7 @@
 import { isCorrupt } from '../../agent/wanted.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
+import { isSought } from '../../crd/origin.ts';
 import { expired, type Taken } from '../../values/retention.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds } from '../../values/time.ts';
@@ -23,9 +24,13 @@ export const takenAt = ({ metadata, status }: EtcdSnapshot): number =>
 const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] =>
   snapshots.toSorted((a, b) => takenAt(b) - takenAt(a));
 
+/** One that came back from a backup, and has not found its data, holds up no run and says nothing about this schedule. */
+const runs = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
+  o.snapshots.filter((snapshot) => isComplete(snapshot) || !isSought(snapshot, o));
+
 /** Snapshots that are not over, the newest first. */
-export const active = ({ snapshots }: ObservedSchedule): readonly EtcdSnapshot[] =>
-  newestFirst(snapshots.filter((snapshot) => !isComplete(snapshot) && !isFailed(snapshot)));
+export const active = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
+  newestFirst(runs(o).filter((snapshot) => !isComplete(snapshot) && !isFailed(snapshot)));
 
 const conditionOf = ({ status }: EtcdSnapshot, wanted: string) =>
   status?.conditions?.find(({ type }) => type === wanted);
@@ -52,8 +57,8 @@ export function toCorrect(o: ObservedSchedule): EtcdSnapshot | undefined {
 }
 
 /** The newest snapshot that is over. */
-export const lastEnded = ({ snapshots }: ObservedSchedule): EtcdSnapshot | undefined =>
-  newestFirst(snapshots.filter((snapshot) => isComplete(snapshot) || isFailed(snapshot)))[0];
+export const lastEnded = (o: ObservedSchedule): EtcdSnapshot | undefined =>
+  newestFirst(runs(o).filter((snapshot) => isComplete(snapshot) || isFailed(snapshot)))[0];
 
 /** The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had other data. */
 export function newestGood({ cluster, schedule, snapshots, others }: ObservedSchedule) {

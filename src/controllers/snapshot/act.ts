@@ -1,4 +1,4 @@
-// The writes besides the status: our finalizer, the Pods of agents, and their settings.
+// The writes besides the status: our finalizer and note, the Pods of agents, and their settings.
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { snapshotFinalizer } from '../../crd/labels.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
@@ -7,7 +7,7 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMaps, pods } from '../../kube/objects.ts';
 import { createAgentPod } from '../agent-create.ts';
-import type { Writer } from '../status.ts';
+import { writeNote, type Writer } from '../status.ts';
 import { settingsAt } from './desired/kept-settings.ts';
 import { createIdentity, issueIdentity } from './identity.ts';
 import type { SnapshotPlan, SnapshotStep } from './progress.ts';
@@ -28,6 +28,7 @@ const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotS
   if (step.kind === 'CreateAgent') return createAgent(kube, step);
   if (step.kind === 'KeepSettings') return keepSettings(kube, snapshot, step);
   if (step.kind === 'ForgetSettings') return forgetSettings(kube, snapshot, step.uid);
+  if (step.kind === 'NoteOrigin') return writeNote(kube, etcdSnapshots, snapshot, step.note);
   if (step.kind === 'SetFinalizer') return setFinalizer(kube, snapshot, step.present);
   const namespace = snapshot.metadata?.namespace ?? '';
   return orAbsent(kube.delete(pods, { namespace, name: step.name }, step.uid));

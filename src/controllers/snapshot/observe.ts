@@ -2,8 +2,10 @@
 import { briefSnapshot } from '../../crd/brief-snapshot.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import { etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
+import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
+import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules, group } from '../../crd/kinds.ts';
 import { annotations, inQuorumGate, labels } from '../../crd/labels.ts';
+import { isSought, isUnseen } from '../../crd/origin.ts';
 import { KubeError } from '../../errors.ts';
 import { isNamespaceEnding, orAbsent, orUnknown } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
@@ -16,7 +18,7 @@ import { programOf, type AgentSource } from '../agent-program.ts';
 import { containerAtWork } from '../agent-state.ts';
 import { settingsAt } from './desired/kept-settings.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
-import { deletesData, isBeingDeleted, isNewest, isOver } from './assess/state.ts';
+import { deletesData, isBeingDeleted, isCopy, isNewest, isOver } from './assess/state.ts';
 
 export interface SnapshotSources extends PassSources {
   readonly agents: AgentSource;
@@ -49,7 +51,17 @@ export async function observeSnapshot(
     members,
     program,
     keeps,
+    isSought: isSought(snapshot, { cluster, schedule: await scheduleOf(kube, snapshot) }) || undefined,
   });
+}
+
+/** Only in the first pass: it decides whether the snapshot is a new run. */
+async function scheduleOf(kube: Kube, snapshot: EtcdSnapshot): Promise<EtcdSnapshotSchedule | undefined> {
+  const { namespace = '', labels: its } = snapshot.metadata ?? {};
+  const name = its?.[labels.schedule] ?? '';
+  return name === '' || !isUnseen(snapshot)
+    ? undefined
+    : orUnknown(kube.get(etcdSnapshotSchedules, { namespace, name }));
 }
 
 async function agentsOf(kube: Kube, { metadata }: EtcdSnapshot): Promise<readonly AgentSeen[]> {
@@ -114,8 +126,9 @@ function nameOf({ metadata, spec }: Pod): string {
   return `${hostname}.${subdomain}.${metadata?.namespace ?? ''}.svc`;
 }
 
-/** Danger avoided: the backups are deleted together with a namespace, or with the operator. */
+/** Danger avoided: the backups are deleted together with a namespace, with the operator, or with a copy of their EtcdSnapshot. */
 async function keepsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<Keeps | undefined> {
+  if (isCopy(snapshot)) return 'Copy';
   const namespace = snapshot.metadata?.namespace ?? '';
   const [space, kind] = await Promise.all([
     orUnknown(kube.get(namespaces, { name: namespace })),

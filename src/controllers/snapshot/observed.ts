@@ -20,6 +20,8 @@ export interface ObservedSnapshot {
   readonly members: readonly MemberSeen[];
   /** How to run an agent. Absent if the operator does not know its own image. */
   readonly program?: Program;
+  /** The EtcdSnapshot came back without its status, and its data is not found yet. */
+  readonly isSought?: true;
   /** Kubernetes accepts no new Pod there. */
   readonly isNamespaceEnding?: true;
   /** Why the data stays in the store when the EtcdSnapshot is deleted. Absent: nothing speaks against the deletion policy. */
@@ -27,7 +29,7 @@ export interface ObservedSnapshot {
 }
 
 /** Unknown: the operator is not allowed to read the namespace or the CRD. */
-export type Keeps = 'Namespace' | 'Kind' | 'Newest' | 'Unknown';
+export type Keeps = 'Namespace' | 'Kind' | 'Newest' | 'Copy' | 'Unknown';
 
 export interface AgentSeen {
   readonly name: string;

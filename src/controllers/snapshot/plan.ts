@@ -1,17 +1,35 @@
-// The plan for a snapshot: taking it, deleting its data, or clearing up. Pure.
+// The plan for a snapshot: taking it, finding it again, deleting its data, or clearing up. Pure.
+import { isNotedAsSought, missingNote } from '../../crd/origin.ts';
 import { reasons } from '../../crd/reasons.ts';
 import { remove, waiting } from './rules/attempt.ts';
 import { deletion } from './rules/deletion.ts';
+import { finding } from './rules/finding.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import type { SnapshotPlan } from './progress.ts';
-import { hasFinalizer, isBeingDeleted, isOver } from './assess/state.ts';
+import { hasFinalizer, isBeingDeleted, isOver, placeOf } from './assess/state.ts';
 import { withKeptSettings } from './rules/settings.ts';
 import { taking } from './rules/taking.ts';
 
 export function planSnapshot(o: ObservedSnapshot): SnapshotPlan {
   if (o.isNamespaceEnding === true) return waiting('NamespaceDeleting', reasons.NamespaceDeleting.meaning);
-  if (!isOver(o.snapshot)) return withKeptSettings(o, isBeingDeleted(o.snapshot) ? deletion(o) : taking(o));
-  const present = o.snapshot.spec.deletionPolicy === 'Delete';
-  const needsFinalizer = !isBeingDeleted(o.snapshot) && present !== hasFinalizer(o.snapshot);
-  return { steps: [...remove(o.agents), ...(needsFinalizer ? [{ kind: 'SetFinalizer', present } as const] : [])] };
+  return withNote(o, isOver(o.snapshot) ? afterwards(o) : withKeptSettings(o, work(o)));
+}
+
+function work(o: ObservedSnapshot): SnapshotPlan {
+  if (isBeingDeleted(o.snapshot)) return deletion(o);
+  return o.isSought === true ? finding(o) : taking(o);
+}
+
+function afterwards({ snapshot, agents }: ObservedSnapshot): SnapshotPlan {
+  const present = snapshot.spec.deletionPolicy === 'Delete';
+  const needsFinalizer = !isBeingDeleted(snapshot) && present !== hasFinalizer(snapshot);
+  return { steps: [...remove(agents), ...(needsFinalizer ? [{ kind: 'SetFinalizer', present } as const] : [])] };
+}
+
+/** The note follows the status. But one that came back is the only trace of the data, until that is found. */
+function withNote({ snapshot, isSought }: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
+  const { stored, incomplete } = plan.progress ?? {};
+  const isKept = isBeingDeleted(snapshot) || ((isSought ?? isNotedAsSought(snapshot)) && stored === undefined);
+  const note = isKept ? undefined : missingNote(snapshot, stored?.location ?? incomplete ?? placeOf(snapshot));
+  return note === undefined ? plan : { ...plan, steps: [...plan.steps, { kind: 'NoteOrigin', note }] };
 }

@@ -35,6 +35,7 @@ export type SnapshotStep =
   /** Only if no other EtcdSnapshot of the cluster is left. */
   | { readonly kind: 'ForgetSettings'; readonly uid: string }
   | ({ readonly kind: 'CreateAgent'; readonly certificate?: Certificate } & AgentPods)
+  | { readonly kind: 'NoteOrigin'; readonly note: string }
   | { readonly kind: 'DeleteAgent'; readonly name: string; readonly uid: string };
 
 export interface SnapshotPlan {

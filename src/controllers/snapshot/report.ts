@@ -1,6 +1,8 @@
 // The status of a snapshot, from an observation and its plan. Pure.
+import { dataOf } from '../../agent/names.ts';
 import { dated, type Verdict } from '../../crd/conditions.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/etcdsnapshot.ts';
+import { soughtReason } from '../../crd/origin.ts';
 import { bytes } from '../../values/quantity.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -12,11 +14,11 @@ import { uriOf } from './assess/uri.ts';
 export const reportSnapshot = (o: ObservedSnapshot, { progress }: SnapshotPlan): EtcdSnapshotStatus =>
   progress === undefined ? unchanged(o) : progressStatus(o, progress);
 
-function progressStatus({ snapshot, now }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
+function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
   const message = withLastError(snapshot, progress, now).slice(0, 4096);
   const content = contentAfter(snapshot, progress);
   const isDone = progress.kind === 'succeeded' || isComplete(snapshot);
-  const verdicts = Object.entries(verdictsOf(progress, message, isDone));
+  const verdicts = Object.entries({ ...verdictsOf(progress, message, isDone), ...(isSought && !isDone && sought) });
   return withoutUndefined<EtcdSnapshotStatus>({
     ...content,
     ...failedBefore(snapshot),
@@ -68,6 +70,14 @@ const lastFailure = (
   { kind, failure }: SnapshotProgress,
 ): EtcdSnapshotStatus['lastFailure'] => (kind === 'succeeded' ? undefined : (failure ?? status?.lastFailure));
 
+const sought: Record<string, Verdict> = {
+  Complete: {
+    status: 'False',
+    reason: soughtReason,
+    message: 'This EtcdSnapshot came back without its status, and its data is not found.',
+  },
+};
+
 /** By kstatus, a snapshot is Ready when it is complete. */
 function verdictsOf({ kind, reason }: SnapshotProgress, message: string, hasData: boolean): Record<string, Verdict> {
   const is = (isSo: boolean, no: string = reason): Verdict => ({
@@ -84,7 +94,7 @@ function verdictsOf({ kind, reason }: SnapshotProgress, message: string, hasData
 }
 
 const contentOf = ({ manifest, location }: Stored): Partial<EtcdSnapshotStatus> => ({
-  uri: uriOf(location.destination, manifest.object.name),
+  uri: uriOf(location.destination, dataOf(location.manifest, manifest)),
   location,
   size: bytes(manifest.object.size),
   uncompressedSize: bytes(manifest.database.size),

@@ -6,6 +6,7 @@ const [work, waiting, purpose, person] = [row('work'), row('waiting'), row('purp
 export const snapshotReasons = {
   TakingSnapshot: work('An agent copies the database of a member into the store.'),
   VerifyingSnapshot: work('The operator restores the snapshot to a temporary volume, and compares the data.'),
+  FindingSnapshot: work('The EtcdSnapshot came back without its status. An agent looks for its data in the store.'),
   DeletingSnapshot: work('The EtcdSnapshot is being deleted, and its data if `deletionPolicy` is Delete.'),
   StoreUnreachable: waiting(
     'The store of a snapshot does not answer.',

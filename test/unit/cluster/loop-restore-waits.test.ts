@@ -94,6 +94,20 @@ describe('a new cluster', () => {
     expect(await planAfter(ground, new Operator(ground), 6)).toBe(says);
   });
 
+  test('waits until the newest snapshot of its schedule has found its data again', async () => {
+    const ground = await created(bySchedule);
+    const older = { ...at, name: 'earlier', labels: { [labels.schedule]: 'nightly' } };
+    await ground.others.create(etcdSnapshots, { metadata: older, spec: snapshotSpec() });
+    const patch = { metadata: {}, status: complete };
+    await ground.others.patch(etcdSnapshots, older, patch, 'status');
+    const conditions = [is('Ready', 'False', 'FindingSnapshot'), is('Complete', 'False', 'CameBack')];
+    await createSnapshot(ground, { conditions }, at.name);
+    const operator = new Operator(ground);
+    expect(await planAfter(ground, operator, 6)).toBe('Wait WaitingForSource');
+    await report(ground, { result: 'Failed' });
+    await untilSettled(ground, operator);
+  });
+
   test.each([
     ['Scheduled', 'Wait WaitingForSource'],
     ['Suspended', 'Stalled SnapshotNotFound'],

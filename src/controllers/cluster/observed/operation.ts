@@ -1,8 +1,9 @@
 // What open EtcdOperations ask of the cluster. Pure.
 import type { EtcdOperation, EtcdOperationSpec } from '../../../crd/etcdoperation.ts';
+import { cameBack } from '../../../crd/origin.ts';
 import { milliseconds } from '../../../values/time.ts';
 
-/** An open EtcdOperation: it is not over, and is not being deleted. */
+/** An open EtcdOperation: it is not over, is not being deleted, and did not come back from a backup. */
 export interface Task {
   /** Name of the EtcdOperation. */
   readonly operation: string;
@@ -19,6 +20,7 @@ export interface Task {
 export const openTasks = (operations: readonly EtcdOperation[]): readonly Task[] =>
   operations
     .filter(({ metadata, status }) => metadata?.deletionTimestamp === undefined && status?.completionTime === undefined)
+    .filter((operation) => !cameBack(operation))
     .map(({ metadata, spec, status }) => ({
       operation: metadata?.name ?? '',
       createdAt: milliseconds(metadata?.creationTimestamp ?? ''),

@@ -5,6 +5,7 @@ import type { EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
 import { annotations } from '../../../crd/labels.ts';
+import { isNotedAsSought, isSought, isUnseen } from '../../../crd/origin.ts';
 import type { Restore } from '../../../crd/restore.ts';
 import { condition, type Pod } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
@@ -37,7 +38,7 @@ export interface RestoreSource {
 export interface Awaited {
   /** In words. */
   readonly object: string;
-  /** The cluster that has to give the data. Absent if the store has the data already. */
+  /** The cluster that has to give the data. Absent if the store possibly has the data already. */
   readonly clusterName?: string;
   readonly trouble?: Trouble;
 }
@@ -68,9 +69,11 @@ export function sourceOfSnapshot(snapshot: EtcdSnapshot | undefined): Source {
   return result === 'Succeeded' ? withoutUndefined({ location }) : { awaited: awaitedOf(snapshot) };
 }
 
-function awaitedOf({ metadata, spec, status = { observedGeneration: -1 } }: EtcdSnapshot): Awaited {
+function awaitedOf(snapshot: EtcdSnapshot): Awaited {
+  const { metadata, spec, status = { observedGeneration: -1 } } = snapshot;
+  const clusterName = isUnseen(snapshot) || isNotedAsSought(snapshot) ? undefined : spec.clusterName;
   const trouble = status.result === 'Failed' ? { words: status.message ?? '', needsPerson: true } : troubleOf(status);
-  return withoutUndefined({ object: `EtcdSnapshot ${metadata?.name ?? ''}`, clusterName: spec.clusterName, trouble });
+  return withoutUndefined({ object: `EtcdSnapshot ${metadata?.name ?? ''}`, clusterName, trouble });
 }
 
 /** `snapshots`: those of the schedule, which possibly does not exist. */
@@ -81,6 +84,10 @@ export function sourceOfSchedule(
   const open = snapshots.filter(
     ({ metadata, status }) => (status?.result ?? metadata?.deletionTimestamp) === undefined,
   );
+  // Names have the time of the run. Otherwise the cluster would start with the first snapshot that an agent has found again.
+  const newest = goodOnes(snapshots)[0]?.metadata?.name ?? '';
+  const newer = open.find((each) => (each.metadata?.name ?? '') > newest && isSought(each, { schedule }));
+  if (newer !== undefined) return { awaited: awaitedOf(newer) };
   const best = newestGood(snapshots);
   if ((best.location ?? best.unclear) !== undefined) return best;
   const [running] = open;

@@ -1,4 +1,5 @@
 // Questions about an EtcdSnapshot. Pure.
+import { ownNames } from '../../../agent/names.ts';
 import { isCorrupt } from '../../../agent/wanted.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/etcdsnapshot.ts';
 import { snapshotFinalizer } from '../../../crd/labels.ts';
@@ -39,6 +40,12 @@ export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   hasFinalizer(snapshot) &&
   snapshot.spec.deletionPolicy === 'Delete' &&
   placeOf(snapshot) !== undefined;
+
+/** An EtcdSnapshot with another UID has stored the data. That one can still exist, also in another Kubernetes cluster. */
+export function isCopy({ metadata, status }: EtcdSnapshot): boolean {
+  const own = ownNames(status?.location?.manifest ?? '');
+  return own !== undefined && !own.endsWith(`_${(metadata?.uid ?? '').slice(0, 8)}_`);
+}
 
 /** The next attempt, from 1. */
 export const attemptOf = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;

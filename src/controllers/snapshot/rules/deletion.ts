@@ -32,6 +32,7 @@ const whys: Readonly<Record<Keeps, string>> = {
   Namespace: 'the whole namespace is being deleted',
   Kind: 'the CRD of snapshots is being deleted',
   Newest: 'this is the newest good snapshot of its cluster',
+  Copy: 'this EtcdSnapshot came back from a backup, and its original possibly still needs the data',
   Unknown: 'the operator is not allowed to read whether the namespace or the CRD is being deleted',
 };
 

@@ -1,0 +1,84 @@
+// An EtcdSnapshot that came back without its status: an agent finds its data in the store again. Pure.
+// Danger avoided: the name of an old night gets the data of today's cluster, which is often new and empty.
+import type { FindTask } from '../../../agent/task.ts';
+import type { Destination } from '../../../crd/destination.ts';
+import { originOf, type Origin } from '../../../crd/origin.ts';
+import type { Reason } from '../../../crd/reasons.ts';
+import { hash } from '../../../values/hash.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import type { ObservedSnapshot } from '../observed.ts';
+import type { SnapshotPlan, Stored } from '../progress.ts';
+import { attempt, beginAgent, remove, waiting, type Work } from './attempt.ts';
+import { withoutCluster } from './taking.ts';
+
+/** Without the `timeout`: the Secret of the store, or the cluster, can come back much later. */
+export function finding(o: ObservedSnapshot): SnapshotPlan {
+  const origin = originOf(o.snapshot);
+  const destination = destinationOf(o, origin);
+  if (destination === undefined) return o.cluster === undefined ? withoutCluster(o) : waiting('NoDestination', noStore);
+  const decided = attempt(o, workOf(o, taskOf(o, destination, origin)));
+  const { progress } = decided;
+  const advice = progress && endings[progress.reason];
+  if (progress?.failure === undefined || advice === undefined) return decided;
+  const message = `${cameBack} ${progress.failure.message} The operator takes no new snapshot under this name. ${advice}`;
+  return { progress: { ...progress, kind: 'failed', message }, steps: remove(o.agents) };
+}
+
+const cameBack = 'This EtcdSnapshot came back without its status.';
+const noStore = `${cameBack} Set \`destination\` to the store that has its data.`;
+
+/** Another attempt would find the same. */
+const endings: Readonly<Partial<Record<Reason, string>>> = {
+  SnapshotNotFound:
+    'If the data is in another store, set `destination`. Any change of the spec makes the operator look again.',
+  SnapshotDamaged: 'Restore another snapshot.',
+  SnapshotUnclear: 'To restore one of them, name its manifest in a restore with `source: Location`.',
+};
+
+/** The note says where the data went, whatever the spec said later. Only an edit since the return goes before it. */
+function destinationOf({ snapshot, cluster }: ObservedSnapshot, origin: Origin | undefined): Destination | undefined {
+  const { metadata, spec } = snapshot;
+  const noted = origin?.location?.destination;
+  const [first, second] = (metadata?.generation ?? 1) > 1 ? [spec.destination, noted] : [noted, spec.destination];
+  return first ?? second ?? cluster?.spec.backup?.destination;
+}
+
+function taskOf({ snapshot }: ObservedSnapshot, destination: Destination, origin: Origin | undefined): FindTask {
+  const { namespace = '', name = '', creationTimestamp = '' } = snapshot.metadata ?? {};
+  return withoutUndefined<FindTask>({
+    kind: 'Find',
+    destination,
+    snapshot: withoutUndefined({ name, uid: origin?.uid }),
+    cluster: { namespace: origin?.namespace ?? namespace, name: snapshot.spec.clusterName },
+    manifest: origin?.location && movedTo(destination, origin.location.manifest),
+    backTime: creationTimestamp,
+  });
+}
+
+/** A copy of the store can have another prefix. Namespace, cluster and file follow it. */
+const movedTo = ({ prefix }: Destination, manifest: string): string =>
+  [...(prefix === undefined ? [] : [prefix]), ...manifest.split('/').slice(-3)].join('/');
+
+function workOf(o: ObservedSnapshot, task: FindTask): Work {
+  const work: Work = {
+    kind: 'Find',
+    content: hash(task),
+    limitMinutes: 15,
+    reason: 'FindingSnapshot',
+    doing: `${cameBack} An agent looks for its data in the store.`,
+    done({ manifest, manifestName }) {
+      if (manifest === undefined || manifestName === undefined) return undefined;
+      const { serviceAccountName } = o.cluster?.spec.backup?.agent ?? {};
+      const place = { destination: task.destination, manifest: manifestName, serviceAccountName };
+      return found(o, { manifest, location: withoutUndefined<Stored['location']>(place) });
+    },
+    begin: (name) => beginAgent(o, work, { name, task }),
+  };
+  return work;
+}
+
+function found(o: ObservedSnapshot, stored: Stored): SnapshotPlan {
+  const { revision, startTime, cluster } = stored.manifest;
+  const message = `${cameBack} The store has its data: revision ${revision} of ${cluster.namespace}/${cluster.name}, from ${startTime}.`;
+  return { progress: { kind: 'succeeded', reason: 'SnapshotComplete', message, stored }, steps: remove(o.agents) };
+}
