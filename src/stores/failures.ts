@@ -149,18 +149,21 @@ const query = /\?[^\s'")]*=[^\s'")]*/g;
 /** Users cannot give options to Node. */
 const adviceOfNode = /; if the root CA is installed locally, .*$/;
 
+/** Only one of its fields is for people. */
+const ofOpenSSL = /\S+:error:\w+:SSL routines:[^:]*:([^:]*).*/;
+
 function wordsOf(error: unknown, { status, name, words: own, advice }: Failure, secrets: readonly string[]): string {
   const hide = (text: string, secret: string): string => (secret === '' ? text : text.replaceAll(secret, '…'));
   const [line = ''] = secrets
     .reduce(hide, (own ?? messageOf(error)).replace(url, 'the store'))
     .trim()
     .split('\n');
-  const words = line.replace(adviceOfNode, '').replace(query, '').trim();
+  const words = line.replace(adviceOfNode, '').replace(ofOpenSSL, '$1').replace(query, '').trim();
   const code = name ?? (status === undefined ? undefined : `HTTP ${status}`);
   const whole =
     code === undefined || words.includes(code) ? words : [code, words].filter((part) => part !== '').join(': ');
   if (advice === undefined) return shortened(whole, longest);
-  return `${shortened(whole.replace(/[\s.:]+$/, ''), longest - advice.length - 2)}. ${advice}`;
+  return `${shortened(`${whole.replace(/[\s.:]+$/, '')}.`, longest - advice.length - 1)} ${advice}`;
 }
 
 const shortened = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);

@@ -9,7 +9,7 @@ import type { Destination } from '../crd/destination.ts';
 import { StoreError } from '../errors.ts';
 import type { Patience } from './patience.ts';
 import { agentFor } from './proxy.ts';
-import { answerIn, IdentityError, withRequest } from './s3-failures.ts';
+import { answerIn, ConnectionError, IdentityError, isPageNotFound, withRequest } from './s3-failures.ts';
 import { readKey, readOptionalKey } from './secret.ts';
 
 export type Details = NonNullable<Destination['s3']>;
@@ -44,6 +44,7 @@ export async function connect(details: Details, folders: SecretFolders, { silenc
   const ca = caSecret === undefined ? undefined : await caIn(folders.ca, caSecret);
   const handler = new Handler(trusting(ca), silenceMs);
   let region = details.region ?? 'us-east-1';
+  let hasWorked = false;
   const client = new S3Client({
     ...configOf(details),
     region: async () => region,
@@ -63,10 +64,16 @@ export async function connect(details: Details, folders: SecretFolders, { silenc
     async send(command, abortSignal, alive) {
       if (abortSignal !== undefined && alive !== undefined) handler.watchers.set(abortSignal, alive);
       const options = abortSignal === undefined ? {} : { abortSignal };
-      const once = () =>
-        client.send(command, options).catch((error: unknown) => {
-          throw withRequest(error, command);
-        });
+      const once = async () => {
+        try {
+          const answer = await client.send(command, options);
+          hasWorked = true;
+          return answer;
+        } catch (error) {
+          if (!hasWorked || !isPageNotFound(error)) throw withRequest(error, command);
+          throw new StoreError('Unreachable', 'HTTP 404: A proxy answers instead of the store', { cause: error });
+        }
+      };
       return once().catch((error: unknown) => {
         if (!learnsFrom(error)) throw error;
         return once();
@@ -141,7 +148,11 @@ class Handler extends NodeHttpHandler {
     const alive = this.watchers.get(signal);
     if (alive !== undefined && request.body instanceof Uint8Array)
       request.body = Readable.from(slicesOf(request.body, alive), { objectMode: false });
-    const { response } = await this.#handlerFor(request).handle(request, { abortSignal: signal });
+    const { response } = await this.#handlerFor(request)
+      .handle(request, { abortSignal: signal })
+      .catch((cause: unknown) => {
+        throw new ConnectionError(request.hostname, cause);
+      });
     // The library would read it as an empty list.
     const isPage = response.statusCode === 200 && response.headers['content-type']?.startsWith('text/html');
     if (isPage !== true || request.query?.['prefix'] === undefined) return { response };

@@ -19,6 +19,16 @@ export class IdentityError extends Error {
   }
 }
 
+/** No answer came from this host, whose name the library has made of several fields. */
+export class ConnectionError extends Error {
+  readonly host: string;
+
+  constructor(host: string, cause: unknown) {
+    super(messageOf(cause), { cause });
+    this.host = host;
+  }
+}
+
 /** What the library puts on an error. It adds the fields of the XML. */
 interface Thrown {
   readonly name?: string;
@@ -60,6 +70,13 @@ const wrongRegion: ReadonlySet<unknown> = new Set([
 const regionIn = ({ $response, Region }: Thrown): string | undefined =>
   [$response?.headers?.['x-amz-bucket-region'], Region].find((region) => /^[\w-]{1,40}$/.test(region ?? ''));
 
+/** Some Ingresses send it while the store has no Pod. */
+export function isPageNotFound(error: unknown): boolean {
+  const { $response }: Thrown = Object(error);
+  const { status, name } = answerIn(error);
+  return status === 404 && name === undefined && $response?.headers?.['content-type']?.startsWith('text/') === true;
+}
+
 export function isUnknownRequest(error: unknown): boolean {
   const { status, name } = answerIn(error);
   return status === 501 || name === 'NotImplemented';
@@ -67,8 +84,9 @@ export function isUnknownRequest(error: unknown): boolean {
 
 export function failureOf(error: unknown, details: Details): Failure {
   if (error instanceof IdentityError) return failureOfIdentity(error.cause);
+  if (error instanceof ConnectionError) return { advice: adviceWithoutAnswer(error, details) };
   const { status, name, region } = answerIn(error);
-  if (status === undefined) return { advice: adviceWithoutAnswer(error, details) };
+  if (status === undefined) return {};
   if (name === undefined) return failureOfOther(error, status, details);
   if (wrongRegion.has(name)) {
     const advice = region === undefined ? 'Check `s3.region` and `s3.endpoint`' : `Set \`s3.region\` to ${region}`;
@@ -133,14 +151,13 @@ const adviceByName: ReadonlyMap<string, string> = new Map([
   ['InvalidObjectState', 'Bring the object back from its archive tier'],
 ]);
 
-function adviceWithoutAnswer(error: unknown, { endpoint, pathStyle, bucket }: Details): string | undefined {
+function adviceWithoutAnswer(error: ConnectionError, { endpoint, pathStyle, bucket }: Details): string | undefined {
   const trouble = troubleOf(error);
   if (endpoint === undefined && trouble === 'host') return 'Check `s3.region`, or set `s3.endpoint`';
-  const { hostname, host }: { hostname?: string; host?: string } = Object(error);
-  const hasBucket = !pathStyle && (hostname ?? host)?.startsWith(`${bucket}.`) === true;
+  const hasBucket = !pathStyle && error.host.startsWith(`${bucket}.`);
   if (hasBucket && (trouble === 'host' || trouble === 'name'))
     return 'Set `s3.pathStyle` to true, or check `s3.endpoint`';
-  return trouble === undefined ? adviceForPort(error) : adviceByTrouble[trouble];
+  return trouble === undefined ? adviceForPort(error.cause) : adviceByTrouble[trouble];
 }
 
 const adviceForPort = (error: unknown): string | undefined =>

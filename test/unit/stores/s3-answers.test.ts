@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import type { StoreCode } from '../../../src/errors.ts';
 import { storeErrorOf } from '../../../src/stores/failures.ts';
 import type { Details } from '../../../src/stores/s3-bucket.ts';
-import { failureOf } from '../../../src/stores/s3-failures.ts';
+import { ConnectionError, failureOf } from '../../../src/stores/s3-failures.ts';
 import { FaultyProxy, type Answer, type Seen } from '../../support/faulty-proxy.ts';
 import { s3At, s3Error, s3Keys } from '../../support/s3-ground.ts';
 import { bytesOf, failed, textOf } from '../../support/store-bodies.ts';
@@ -56,6 +56,15 @@ test.each<[number, string, StoreCode]>([
   expect(server.seen.length > 1).toBe(code === 'Unreachable');
 });
 
+test('the 404 of an Ingress is an outage once the store has answered', async () => {
+  const store = await open();
+  const answers = [listOf([]), page(404), listOf(['a'])];
+  server.fault = () => answers.shift() ?? page(404);
+  await store.list('a');
+  expect(await store.list('a')).toHaveLength(1);
+  await expect(textOf(store.read('a'))).rejects.toMatchObject(failed('Unreachable'));
+});
+
 describe('the message leads to the field', () => {
   test.each<[string, Answer, string]>([
     ['an unknown key', s3Error(403, 'InvalidAccessKeyId'), '`s3.credentialsSecret`'],
@@ -90,7 +99,10 @@ describe('the message leads to the field', () => {
   ])('an unknown host with %j', (more, hostname, field) => {
     const error = Object.assign(new Error(`getaddrinfo ENOTFOUND ${hostname}`), { code: 'ENOTFOUND', hostname });
     const details = { bucket: 'backups', pathStyle: false, ...more };
-    const told = storeErrorOf(error, { failureOf: (error) => failureOf(error, details), secrets: [] });
+    const told = storeErrorOf(new ConnectionError(hostname, error), {
+      failureOf: (error) => failureOf(error, details),
+      secrets: [],
+    });
     expect(told).toMatchObject(naming(field));
     expect(told).toMatchObject(naming(hostname));
   });
