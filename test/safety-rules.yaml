@@ -3,6 +3,8 @@
 test/unit/agent-pods/settings.test.ts:
   - no Service sends clients to a Pod beside the members
   - a restore binds its volume only where the member can run
+test/contract/store-s3.test.ts:
+  - a download never joins two objects
 test/unit/agent/compare-restored.test.ts:
   - the restored data is compared by its hash
   - nothing chooses a snapshot with other data by itself
@@ -542,6 +544,13 @@ test/unit/snapshot/verifying.test.ts:
   - a snapshot of one cluster never counts for another one
   - a snapshot is complete only after its restore had the same data
   - a snapshot with other data is not tried again until it seems good
+test/unit/stores/patient.test.ts:
+  - a failed write never counts because another object has its name
+  - a write that a disk could not sync never counts
+test/unit/stores/s3-answers.test.ts:
+  - a part of a list never counts as the whole
+  - nothing outside of a prefix is listed, and so deleted
+  - cleaning never ends the upload of another snapshot
 test/unit/values/retention.test.ts:
   - retention keeps the newest snapshot of each etcd cluster
   - retention keeps the newest verified snapshot

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Patience } from '../../../src/stores/patience.ts';
 import type { Store } from '../../../src/stores/store.ts';
-import { always, during, numbered, times } from '../../support/faulty-proxy.ts';
+import { always, numbered, times } from '../../support/faulty-proxy.ts';
 import type { Change, Fault, FaultyProxy, Matches } from '../../support/faulty-proxy.ts';
 import { bytesOf, digest, failed, megabytes, pieces, textOf } from '../../support/store-bodies.ts';
 import { openWith, shortPatience, type StoreGround } from '../../support/store-ground.ts';
@@ -51,15 +51,16 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyGroun
     afterAll(() => ground.close());
 
     describe('an upload', () => {
-      test.each<[string, Fault]>([
-        ['503', unavailable],
-        ['502', { status: 502 }],
-        ['429', { status: 429 }],
-        ['resets', 'reset'],
-        ['silence', 'silence'],
-      ])('goes on after %s for longer than a second', async (_, fault) => {
+      test.each<[string, number, Fault]>([
+        ['503', 10, unavailable],
+        ['502', 10, { status: 502 }],
+        ['429', 10, { status: 429 }],
+        ['a reset', 10, 'reset'],
+        ['silence', 1, 'silence'],
+      ])('goes on after %s for %d parts in a row', async (_, count, fault) => {
         const name = newName();
-        proxy.fault = during(1_200, numbered(ground.isPart, 2), fault);
+        const isFirst = numbered(ground.isPart, 1);
+        proxy.fault = times(count, (request) => !isFirst(request) && ground.isPart(request), fault);
         await store.write(name, pieces(size));
         expect(await digest(store.read(name))).toBe(whole);
       });
