@@ -145,6 +145,7 @@ async function lifeOfSnapshot(): Promise<Iterable<string>> {
   const operator = new Snapshots(ground);
   await ground.createSurroundings();
   await ground.createCluster();
+  await ground.others.patch(etcdClusters, at, { spec: { image: { pullSecrets: [{ name: 'key' }] } } });
   await ground.create({ deletionPolicy: 'Delete' });
   for (let i = 0; i < 4; i += 1) {
     await operator.pass();
