@@ -1,4 +1,4 @@
-// One observation of a snapshot: all reads of a pass. A snapshot that is over needs only its own Pods.
+// One observation of a snapshot: all reads of a pass. A snapshot that is over needs little besides its own Pods.
 import { briefSnapshot } from '../../crd/brief-snapshot.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
@@ -33,15 +33,14 @@ export async function observeSnapshot(
   const snapshot = await orAbsent(kube.get(etcdSnapshots, at));
   if (snapshot === undefined) return undefined;
   const agents = await agentsOf(kube, snapshot);
-  if (isOver(snapshot)) return { now: now(), snapshot, agents, members: [] };
+  if (isOver(snapshot)) return { now: now(), snapshot, agents, members: [], ...(await forDeletion(kube, snapshot)) };
   // A running agent goes on: its snapshot is possibly the last one of this cluster.
   if (agents.length === 0 && !isBeingDeleted(snapshot) && (await isNamespaceEnding(kube, at.namespace)))
     return { now: now(), snapshot, agents, members: [], isNamespaceEnding: true };
-  const cluster = await orAbsent(kube.get(etcdClusters, { ...at, name: snapshot.spec.clusterName }));
+  const { cluster, keptSettings } = await settingsOf(kube, snapshot);
   const members = cluster === undefined ? [] : await membersOf(kube, cluster);
   const program = await programOf(kube, sources.agents);
   const keeps = deletesData(snapshot) ? await keepsOf(kube, snapshot) : undefined;
-  const keptSettings = await orUnknown(kube.get(configMaps, settingsAt(snapshot)));
   return withoutUndefined<ObservedSnapshot>({
     now: now(),
     snapshot,
@@ -53,6 +52,20 @@ export async function observeSnapshot(
     keeps,
     isSought: isSought(snapshot, { cluster, schedule: await scheduleOf(kube, snapshot) }) || undefined,
   });
+}
+
+type WithSettings = Pick<ObservedSnapshot, 'cluster' | 'keptSettings'>;
+
+async function settingsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> {
+  const at = settingsAt(snapshot);
+  const cluster = await orAbsent(kube.get(etcdClusters, { ...at, name: snapshot.spec.clusterName }));
+  return withoutUndefined<WithSettings>({ cluster, keptSettings: await orUnknown(kube.get(configMaps, at)) });
+}
+
+/** An older operator has kept no settings. Not for the many snapshots of a schedule: its next run keeps them. */
+async function forDeletion(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> {
+  const isScheduled = snapshot.metadata?.labels?.[labels.schedule] !== undefined;
+  return snapshot.spec.deletionPolicy === 'Delete' && !isScheduled ? settingsOf(kube, snapshot) : {};
 }
 
 /** Only in the first pass: it decides whether the snapshot is a new run. */

@@ -12,7 +12,7 @@ import { taking } from './rules/taking.ts';
 
 export function planSnapshot(o: ObservedSnapshot): SnapshotPlan {
   if (o.isNamespaceEnding === true) return waiting('NamespaceDeleting', reasons.NamespaceDeleting.meaning);
-  return withNote(o, isOver(o.snapshot) ? afterwards(o) : withKeptSettings(o, work(o)));
+  return withNote(o, withKeptSettings(o, isOver(o.snapshot) ? afterwards(o) : work(o)));
 }
 
 function work(o: ObservedSnapshot): SnapshotPlan {

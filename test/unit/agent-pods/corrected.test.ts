@@ -1,6 +1,6 @@
 // A corrected setting reaches the Pod of an EtcdSnapshot that does not start, also after the end of the cluster.
 import { describe, expect, test } from '@jest/globals';
-import { etcdClusters } from '../../../src/crd/kinds.ts';
+import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { KubeError } from '../../../src/errors.ts';
 import { configMaps, type Pod } from '../../../src/kube/objects.ts';
 import { before, onlyAgent, operatorWith, remove, shop, type Working } from '../../support/agent-pods.ts';
@@ -112,6 +112,16 @@ describe('the settings for the time after the cluster', () => {
     await working.operator.pass();
     const { data, metadata } = await working.ground.others.get(configMaps, kept);
     expect([data?.['spec.json'], metadata?.labels?.['team']]).toEqual([expect.stringContaining('"new"'), 'new']);
+  });
+
+  test('are also kept for a snapshot that was complete before', async () => {
+    const working = await operatorWith();
+    await before.deletion(working);
+    // Only the complete one is left.
+    working.ground.others.remove(etcdSnapshots, at);
+    await working.ground.others.patch(etcdClusters, shop, { spec: team });
+    await working.operator.pass();
+    expect(await names(working)).toEqual([kept.name]);
   });
 
   test('end with the last EtcdSnapshot', async () => {
