@@ -5,6 +5,9 @@ test/unit/agent-pods/settings.test.ts:
   - a restore binds its volume only where the member can run
 test/contract/store-s3.test.ts:
   - a download never joins two objects
+test/contract/store-shares.test.ts:
+  - on a share without hard links, no object is replaced
+  - a file that a fault has kept from the disk is no object
 test/unit/agent/compare-restored.test.ts:
   - the restored data is compared by its hash
   - nothing chooses a snapshot with other data by itself

@@ -2,7 +2,7 @@
 import { readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { restorePaths } from '../etcd/restore.ts';
-import { sync } from '../stores/volume.ts';
+import { sync } from '../stores/volume-files.ts';
 import { Failure } from './failure.ts';
 import { namesIn, noted, restoredBefore } from './restored-volume.ts';
 import type { Answer, FinishTask } from './task.ts';

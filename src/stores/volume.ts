@@ -1,13 +1,15 @@
-// A folder of a volume. An object is written under another name first, and gets its own name when all of it is on the disk.
+// A folder of a volume. An object is written under another name first, and gets its own name when all of it is on the disk. A volume can be a
+// share or a mounted bucket, so nothing here relies on more than creating, reading and listing files.
 import { randomUUID } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { access, link, mkdir, open, readdir, stat, unlink } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
-import { types } from 'node:util';
+import { createReadStream, statSync, type Stats } from 'node:fs';
+import { access, link, open, readdir, rename, stat, unlink } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { StoreCode } from '../errors.ts';
 import type { Client } from './client.ts';
 import type { Failure } from './failures.ts';
+import type { Ask } from './patience.ts';
 import type { StoredObject } from './store.ts';
+import { codeOf, createFile, createFolders, ifCode, syncFolder, unsupported } from './volume-files.ts';
 
 /** The end of the names of unfinished objects. */
 const unfinished = '.part';
@@ -20,105 +22,138 @@ export function volumeStore(root: string): Client {
     isLocal: true,
     async write(name, body) {
       const path = pathOf(name);
-      // A folder that is not there is a volume that is not mounted.
-      await access(root);
-      await mkdir(dirname(path), { recursive: true, mode: 0o750 });
+      await createFolders(root, dirname(path));
       const part = `${path}.${randomUUID()}${unfinished}`;
+      await createFile(part, body);
       try {
-        await writeAndSync(part, body);
-        // Unlike a rename, a link never replaces a file.
-        await link(part, path);
+        await giveName(part, path);
       } finally {
-        await unlink(part).catch(ifMissing(undefined));
+        // What stays does no harm: it is not listed.
+        await unlink(part).catch(() => undefined);
       }
       await syncFolders(root, dirname(path));
     },
     async read(name, start) {
       const { size } = await stat(pathOf(name));
-      return {
-        start,
-        size,
-        version: undefined,
-        body: createReadStream(pathOf(name), { start, highWaterMark: 1 << 18 }),
-      };
+      return { start, size, version: undefined, body: createReadStream(pathOf(name), { start, highWaterMark }) };
     },
-    async list(prefix) {
-      const names = (await namesOf(root, prefix)).filter((name) => !name.endsWith(unfinished)).sort();
-      const objects = await Promise.all(
-        names.map(async (name): Promise<readonly StoredObject[]> => {
-          // Another agent has deleted it meanwhile.
-          const found = await stat(pathOf(name)).catch(ifMissing(undefined));
-          return found === undefined ? [] : [{ name, size: found.size }];
-        }),
-      );
-      return objects.flat();
+    async list(prefix, ask) {
+      const names = (await ask(() => namesOf(root, prefix), slowness)).filter((name) => !name.endsWith(unfinished));
+      return withSizes(root, names, ask);
     },
     async delete(name) {
       const path = pathOf(name);
       await access(root);
       await unlink(path).catch(ifMissing(undefined));
       // The caller deletes the manifest before the data. After a power cut the manifest must not be back.
-      await sync(dirname(path)).catch(ifMissing(undefined));
+      await syncFolder(dirname(path)).catch(ifMissing(undefined));
     },
-    async clean(prefix) {
-      const names = (await namesOf(root, prefix)).filter((name) => name.endsWith(unfinished));
-      await Promise.all(names.map((name) => unlink(pathOf(name)).catch(ifMissing(undefined))));
+    async clean(prefix, ask) {
+      const names = (await ask(() => namesOf(root, prefix), slowness)).filter((name) => name.endsWith(unfinished));
+      for (const name of names) await ask(() => unlink(pathOf(name)).catch(ifMissing(undefined)));
     },
   };
 }
 
+const highWaterMark = 1 << 18;
+/** A mounted bucket reads a large folder in many requests, and shows no progress meanwhile. */
+const slowness = 3;
+
+const ifMissing = <T>(value: T) => ifCode(['ENOENT'], value);
+
+/** In the safest way that the volume has. */
+async function giveName(part: string, path: string): Promise<void> {
+  // Unlike a rename, a link never replaces a file. Volumes without links refuse with all kinds of errors.
+  const isLinked = await link(part, path).then(
+    () => true,
+    () => false,
+  );
+  if (isLinked) return;
+  if ((await stat(path).catch(ifMissing(undefined))) !== undefined)
+    throw Object.assign(new Error('EEXIST: file already exists'), { code: 'EEXIST' });
+  const isRenamed = await rename(part, path).then(() => true, ifCode([...unsupported, 'EXDEV'], false));
+  if (isRenamed) return;
+  // Mountpoint for S3 has no rename either. A kill can now leave half a file. That is no snapshot: half of the data has no manifest, and half of
+  // a manifest is no JSON.
+  await using source = await open(part);
+  await createFile(path, source.createReadStream({ highWaterMark, autoClose: false }));
+}
+
+/** A new folder is durable only when the folder around it is synced. */
+async function syncFolders(root: string, folder: string): Promise<void> {
+  await syncFolder(folder);
+  if (folder !== root) await syncFolders(root, dirname(folder));
+}
+
+/** Reads only the folder that the prefix names, and those below it: the agent can't read all folders of a volume. */
+async function namesOf(root: string, prefix: string): Promise<readonly string[]> {
+  // A folder that is not there is a volume that is not mounted.
+  await access(root);
+  const namesIn = async (folder: string): Promise<readonly string[]> => {
+    const entries = (await readdir(join(root, folder), { withFileTypes: true }).catch(ifMissing([]))).filter(
+      ({ name }) => `${folder}${name}`.startsWith(prefix),
+    );
+    // Some NFS servers show old copies of each folder in its `.snapshot`.
+    const folders = entries.filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'));
+    // Such as lost+found.
+    const ifForeign = ifCode(['EACCES', 'EPERM'], []);
+    const below = await Promise.all(folders.map(({ name }) => namesIn(`${folder}${name}/`).catch(ifForeign)));
+    return [...entries.filter((entry) => entry.isFile()).map(({ name }) => `${folder}${name}`), ...below.flat()];
+  };
+  return namesIn(prefix.slice(0, prefix.lastIndexOf('/') + 1));
+}
+
+/** So many files are asked for their size at once. All at once would fill the memory. */
+const atOnce = 64;
+
+async function withSizes(root: string, names: readonly string[], ask: Ask): Promise<readonly StoredObject[]> {
+  const sized = async (name: string): Promise<readonly StoredObject[]> => {
+    // Another agent has deleted it meanwhile. NFS then says ESTALE.
+    const found = await stat(join(root, name)).catch(ifCode(['ENOENT', 'ESTALE'], undefined));
+    return found === undefined ? [] : [{ name, size: found.size }];
+  };
+  const objects: StoredObject[] = [];
+  for (let first = 0; first < names.length; first += atOnce) {
+    objects.push(...(await ask(() => Promise.all(names.slice(first, first + atOnce).map(sized)))).flat());
+  }
+  return objects;
+}
+
 function failureOf(error: unknown): Failure {
   const name = codeOf(error);
+  const { message, path, syscall }: { message?: string; path?: string; syscall?: string } = Object(error);
+  if (name === 'EACCES' && path !== undefined) return ofAnotherOwner(syscall === 'unlink' ? dirname(path) : path);
   // `ENOSPC: no space left on device, write`: what follows has paths that only the Pod knows.
-  const words = String(Object(error).message).split(', ')[0];
-  return name === 'ENOENT' ? { words, status: 404 } : { words, code: codes[name] ?? 'Unreachable' };
+  const words = String(message).split(', ')[0];
+  if (name === 'ENOENT') return { words, status: 404 };
+  return { words, code: codes[name] ?? (unsupported.includes(name) ? 'Refused' : 'Unreachable') };
 }
 
 /** All others are of a volume that has a fault, such as EIO and ESTALE. */
 const codes: Readonly<Record<string, StoreCode>> = {
   EEXIST: 'Exists',
-  EACCES: 'Refused',
-  EPERM: 'Refused',
   EROFS: 'Refused',
   ENOSPC: 'Refused',
   EDQUOT: 'Refused',
+  EFBIG: 'Refused',
+  ENAMETOOLONG: 'Refused',
+  ENOTDIR: 'Refused',
+  EISDIR: 'Refused',
 };
 
-const codeOf = (error: unknown): string =>
-  types.isNativeError(error) && 'code' in error && typeof error.code === 'string' ? error.code : '';
-
-const ifMissing =
-  <T>(value: T) =>
-  (error: unknown): T => {
-    if (codeOf(error) === 'ENOENT') return value;
-    throw error;
-  };
-
-async function writeAndSync(path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
-  await using file = await open(path, 'wx', 0o640);
-  await file.writeFile(body);
-  await file.sync();
+function ofAnotherOwner(path: string): Failure {
+  const found = nearest(path);
+  const agent = `user ${process.geteuid?.()} in group ${process.getegid?.()}`;
+  const owner = `owner ${found.uid}:${found.gid} and mode ${(found.mode & 0o777).toString(8)}`;
+  const words = `The agent is ${agent}, but a ${found.isFile() ? 'file' : 'folder'} has ${owner}`;
+  return { name: 'EACCES', code: 'Refused', words, advice: '`pod.securityContext` sets user and groups' };
 }
 
-/** A new folder is durable only when the folder around it is synced. */
-async function syncFolders(root: string, folder: string): Promise<void> {
-  await sync(folder);
-  if (folder !== root) await syncFolders(root, dirname(folder));
-}
-
-/** After this, the content of a file, or the names in a folder, survive a power cut. */
-export async function sync(path: string): Promise<void> {
-  await using opened = await open(path);
-  await opened.sync();
-}
-
-/** Reads only the folder that the prefix names: the agent can't read all folders in the root of a volume. */
-async function namesOf(root: string, prefix: string): Promise<readonly string[]> {
-  await access(root);
-  const folder = join(root, prefix.slice(0, prefix.lastIndexOf('/') + 1));
-  const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(ifMissing([]));
-  return entries
-    .filter((entry) => entry.isFile())
-    .map((entry) => relative(root, join(entry.parentPath, entry.name)))
-    .filter((name) => name.startsWith(prefix));
+/** The last file or folder on this path that the agent can see is the one that keeps it out. */
+function nearest(path: string): Stats {
+  try {
+    return statSync(path);
+  } catch {
+    return nearest(dirname(path));
+  }
 }

@@ -1,0 +1,62 @@
+// Creates files and folders on a volume, so that they survive a power cut, and so that an agent with another user can use them.
+import type { Stats } from 'node:fs';
+import { chmod, chown, mkdir, open, stat, unlink } from 'node:fs/promises';
+import { dirname } from 'node:path';
+
+/** How file systems say that they can't do something at all. */
+export const unsupported: readonly string[] = ['ENOTSUP', 'ENOSYS', 'EINVAL', 'EPERM', 'EACCES'];
+
+export const codeOf = (error: unknown): string => String(Object(error).code);
+
+/** For `catch`: errors with these codes become the value. */
+export const ifCode =
+  <T>(codes: readonly string[], value: T) =>
+  (error: unknown): T => {
+    if (codes.includes(codeOf(error))) return value;
+    throw error;
+  };
+
+/** Never the root itself: a root that is not there is a volume that is not mounted. */
+export async function createFolders(root: string, folder: string): Promise<void> {
+  if (folder === root) return;
+  await createFolders(root, dirname(folder));
+  const around = await stat(dirname(folder));
+  // The bits setgid and sticky are passed on.
+  const mode = (isForAll(around) ? 0o777 : 0o770) | (around.mode & 0o3000);
+  const isNew = await mkdir(folder, mode).then(() => true, ifCode(['EEXIST'], false));
+  if (isNew) await share(folder, around.gid, mode);
+}
+
+/** Throws EEXIST if the name is taken. After any other error, the file is gone. */
+export async function createFile(path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
+  const around = await stat(dirname(path));
+  const mode = isForAll(around) ? 0o644 : 0o640;
+  const created = await open(path, 'wx', mode);
+  try {
+    await using file = created;
+    await share(path, around.gid, mode);
+    await file.writeFile(body);
+    await file.sync().catch(ifCode(unsupported, undefined));
+  } catch (error) {
+    await unlink(path).catch(() => undefined);
+    throw error;
+  }
+}
+
+/** Who can write to a folder can use what the agent creates there. Nobody else can: a snapshot has all secrets of its cluster. */
+const isForAll = (folder: Stats): boolean => (folder.mode & 0o002) !== 0;
+
+/** The umask has taken bits from the mode. Many shares have one owner and one mode for all files, and refuse both calls. */
+async function share(path: string, group: number, mode: number): Promise<void> {
+  await chown(path, -1, group).catch(() => undefined);
+  await chmod(path, mode).catch(() => undefined);
+}
+
+/** Shares that can't sync a folder write its names at once. */
+export const syncFolder = (path: string): Promise<void> => sync(path).catch(ifCode(unsupported, undefined));
+
+/** After this, the content of a file, or the names in a folder, survive a power cut. */
+export async function sync(path: string): Promise<void> {
+  await using opened = await open(path);
+  await opened.sync();
+}
