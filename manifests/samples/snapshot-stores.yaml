@@ -53,5 +53,5 @@ spec:
     azure:
       serviceURL: https://account.blob.core.windows.net
       container: etcd-snapshots
-      # Has accountName and accountKey.
+      # Has accountName and accountKey, or sasToken.
       credentialsSecret: azure-key

@@ -77,7 +77,7 @@ const azure = object('A container of Azure Blob Storage.', {
     rules: [{ rule: "self.matches('^https?://[^?#@]+$')", message: messages.storeURL }],
   }),
   container: text('Name of the container.', { minLength: 3, maxLength: 63 }),
-  credentialsSecret: credentials('accountName and accountKey'),
+  credentialsSecret: credentials('accountName and accountKey, or with sasToken'),
 });
 
 const volumeClaim = object('A volume in the same namespace. The members must not use the volume.', {

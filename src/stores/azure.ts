@@ -1,68 +1,182 @@
-// Azure Blob Storage.
+// Azure Blob Storage. The library uploads, but its requests are repeated here: it has no limit of time for a part, and does not repeat after
+// the answers of proxies, such as 502.
 import { Readable } from 'node:stream';
-import { BlobServiceClient, StorageSharedKeyCredential } from '@azure/storage-blob';
+import {
+  AnonymousCredential,
+  BlobServiceClient,
+  newPipeline,
+  StorageSharedKeyCredential,
+  type ContainerClient,
+  type HttpOperationResponse,
+  type RequestPolicy,
+  type WebResource,
+} from '@azure/storage-blob';
 import type { Destination } from '../crd/destination.ts';
-import { extentOf, type Client } from './client.ts';
+import { Bug } from '../errors.ts';
+import { flawOf, readAzureSecret, type AzureSecret } from './azure-secret.ts';
+import { extentOf, type Client, type Download } from './client.ts';
 import type { Failure } from './failures.ts';
+import { partSizeFor } from './parts.ts';
+import type { Ask, Patience } from './patience.ts';
+import { agentFor } from './proxy.ts';
 import type { StoredObject } from './store.ts';
+import { NoToken } from './tokens.ts';
 
-export interface AzureKeys {
-  readonly accountName: string;
-  readonly accountKey: string;
+type Details = NonNullable<Destination['azure']>;
+
+/** How the agent proves who it is. */
+interface Login {
+  readonly credential: Parameters<typeof newPipeline>[0];
+  /** For each URL. */
+  readonly query: string;
+  readonly secrets: readonly string[];
+  /** What this kind of login adds to the words of the store. */
+  readonly explain: (failure: Failure, error: unknown) => Failure;
 }
 
-const partSize = 8 << 20;
 /** Two parts are on their way while the third is filled. */
 const atOnce = 2;
 
-/** Without keys: the cloud identity. */
-export async function azureStore(
-  { serviceURL, container: name }: NonNullable<Destination['azure']>,
-  keys: AzureKeys | undefined,
-): Promise<Client> {
-  const credential =
-    keys === undefined ? await cloudIdentity() : new StorageSharedKeyCredential(keys.accountName, keys.accountKey);
-  const retryOptions = { maxTries: 3, retryDelayInMs: 1000 };
-  const container = new BlobServiceClient(serviceURL, credential, { retryOptions }).getContainerClient(name);
+export async function azureStore(details: Details, credentials: string, patience: Patience): Promise<Client> {
+  const { credentialsSecret: secret, serviceURL } = details;
+  const login =
+    secret === undefined
+      ? await withIdentity(patience)
+      : withSecret(await readAzureSecret(credentials, secret), secret, serviceURL);
+  const containerWith = containers(details, login);
+  const container = containerWith((request, next) => next.sendRequest(request));
   return {
-    failureOf,
-    secrets: keys === undefined ? [] : [keys.accountKey],
-    async write(name, body) {
-      const conditions = { ifNoneMatch: '*' };
-      await container
-        .getBlockBlobClient(name)
-        .uploadStream(Readable.from(body, { objectMode: false }), partSize, atOnce, { conditions });
+    async write(name, body, { expectedSize, signal, ask }) {
+      const blob = containerWith(repeating(ask)).getBlockBlobClient(name);
+      const stream = Readable.from(body, { objectMode: false, signal });
+      await blob.uploadStream(stream, partSizeFor(expectedSize), atOnce, { conditions: { ifNoneMatch: '*' } });
     },
-    async read(name, from, abortSignal) {
-      const answer = await container.getBlobClient(name).download(from, undefined, { abortSignal });
-      const body = Readable.from(answer.readableStreamBody ?? []);
-      return { ...extentOf(answer.contentRange, answer.contentLength), version: answer.etag, body };
-    },
-    async list(prefix) {
+    read: (name, from, signal) => download(containerWith, name, from, signal),
+    async list(prefix, ask) {
       const objects: StoredObject[] = [];
-      for await (const { name, properties } of container.listBlobsFlat({ prefix })) {
-        objects.push({ name, size: properties.contentLength ?? 0 });
+      // The usual 5000 take much memory as XML.
+      const pages = containerWith(repeating(ask)).listBlobsFlat({ prefix }).byPage({ maxPageSize: 1000 });
+      for await (const { segment } of pages) {
+        objects.push(
+          ...segment.blobItems.map(({ name, properties }) => ({ name, size: properties.contentLength ?? 0 })),
+        );
       }
       return objects;
     },
-    delete: async (name) => void (await container.getBlobClient(name).deleteIfExists()),
+    async delete(name, abortSignal) {
+      await container.getBlobClient(name).deleteIfExists({ deleteSnapshots: 'include', abortSignal });
+    },
     // The store drops the parts of an unfinished upload after a week.
     clean: async () => undefined,
+    failureOf: (error) => login.explain(failureOf(error), error),
+    secrets: login.secrets,
   };
 }
 
-/** Loaded only here, because it is a third of the code. */
-async function cloudIdentity() {
-  const { ManagedIdentityCredential, WorkloadIdentityCredential } = await import('@azure/identity');
-  // The variable is set in Pods whose ServiceAccount has an identity. Otherwise the identity is that of the node.
-  return process.env['AZURE_FEDERATED_TOKEN_FILE'] === undefined
-    ? new ManagedIdentityCredential()
-    : new WorkloadIdentityCredential();
+type Send = (request: WebResource, next: RequestPolicy) => ReturnType<RequestPolicy['sendRequest']>;
+
+/** Clients of the container, each with its own way to send a request. */
+type Containers = (send: Send) => ContainerClient;
+
+/** The library reads HTTPS_PROXY unless it has these, and throws at forms that other programs take. Our agents make all connections. */
+const proxyOptions = { host: 'http://unused.invalid', port: 80 };
+
+function containers({ serviceURL, container }: Details, { credential, query }: Login): Containers {
+  const agent = agentFor(new URL(serviceURL));
+  return (send) => {
+    const pipeline = newPipeline(credential, { retryOptions: { maxTries: 1 }, proxyOptions });
+    pipeline.factories.push({
+      create: (next) => ({ sendRequest: (request) => send(Object.assign(request, { agent }), next) }),
+    });
+    return new BlobServiceClient(`${serviceURL}${query}`, pipeline).getContainerClient(container);
+  };
 }
 
+/** Takes the answer before the library does, which refuses one without Content-Length. Proxies send such answers. */
+async function download(
+  containerWith: Containers,
+  name: string,
+  from: number,
+  abortSignal: AbortSignal,
+): Promise<Download> {
+  const { promise, resolve, reject } = Promise.withResolvers<HttpOperationResponse>();
+  const taking: Send = async (request, next) => {
+    resolve(await next.sendRequest(request));
+    throw new Error('the answer is taken');
+  };
+  containerWith(taking).getBlobClient(name).download(from, 0, { abortSignal }).catch(reject);
+  const { headers, readableStreamBody: body } = await promise;
+  if (!(body instanceof Readable)) throw new Bug('a download without a body');
+  const length = headers.get('content-length');
+  const extent = extentOf(headers.get('content-range'), length === undefined ? undefined : Number(length));
+  return { ...extent, version: headers.get('etag'), body };
+}
+
+const repeating =
+  (ask: Ask): Send =>
+  (request, next) =>
+    ask((abortSignal, onUploadProgress) => next.sendRequest(Object.assign(request, { abortSignal, onUploadProgress })));
+
+async function withIdentity(patience: Patience): Promise<Login> {
+  const { cloudIdentity, tokenFailure } = await import('./azure-identity.ts');
+  const advise = advising({ AuthorizationPermissionMismatch: 'It needs the role Storage Blob Data Contributor' });
+  return {
+    credential: cloudIdentity({ proxyOptions }, patience),
+    query: '',
+    secrets: [],
+    explain: (failure, error) => (error instanceof NoToken ? tokenFailure(error) : advise(failure)),
+  };
+}
+
+function withSecret(found: AzureSecret, secret: string, serviceURL: string): Login {
+  if (found.kind === 'SAS') return withToken(found.token, secret);
+  const { accountName = new BlobServiceClient(serviceURL, undefined, { proxyOptions }).accountName, accountKey } =
+    found;
+  return {
+    credential: new StorageSharedKeyCredential(accountName, accountKey),
+    query: '',
+    secrets: [accountKey],
+    explain: advising({
+      AuthenticationFailed: 'Check accountName and accountKey in the Secret',
+      KeyBasedAuthenticationNotPermitted: 'Use a cloud identity',
+    }),
+  };
+}
+
+function withToken(token: URLSearchParams, secret: string): Login {
+  const signature = token.get('sig') ?? '';
+  const advise = advising({
+    AuthenticationFailed: 'Check sasToken in the Secret',
+    AuthorizationPermissionMismatch: 'The sasToken needs the permissions rwdl',
+    AuthorizationResourceTypeMismatch: 'The sasToken needs Container and Object',
+  });
+  return {
+    credential: new AnonymousCredential(),
+    query: `?${token.toString()}`,
+    secrets: [signature, encodeURIComponent(signature)],
+    explain(failure) {
+      const flaw = failure.status === 403 ? flawOf(token, Date.now()) : undefined;
+      if (flaw === undefined) return advise(failure);
+      return { code: 'Refused', words: `The sasToken in the Secret ${secret} ${flaw}` };
+    },
+  };
+}
+
+const advising =
+  (advices: Readonly<Record<string, string>>) =>
+  (failure: Failure): Failure => {
+    const advice = advices[failure.name ?? ''];
+    return advice === undefined ? failure : { ...failure, advice };
+  };
+
+const advise = advising({
+  BlobArchived: 'Rehydrate the blob to the tier Hot or Cool',
+  ContainerNotFound: 'Check `azure.container`',
+  InvalidUri: '`azure.serviceURL` must not have the container',
+});
+
 function failureOf(error: unknown): Failure {
-  const { statusCode, code, name }: { statusCode?: number; code?: string; name?: string } = Object(error);
+  const { statusCode, code }: { statusCode?: number; code?: string } = Object(error);
   if (code === 'BlobAlreadyExists') return { code: 'Exists', name: code };
-  if (statusCode !== undefined) return { status: statusCode, name: code };
-  return name === 'CredentialUnavailableError' ? { code: 'Refused' } : {};
+  return statusCode === undefined ? {} : advise({ status: statusCode, name: code });
 }

@@ -126,12 +126,16 @@ function causesOf(error: unknown, depth = 4): readonly Cause[] {
   return [error, ...[cause, errors].flat().flatMap((inner) => causesOf(inner, depth - 1))];
 }
 
+/** The libraries of Google and Azure keep only the code and the message of this error. */
+const statusOfTunnel = (error: Cause): number | undefined =>
+  error.statusCode ?? (Number(/HTTP\/1\.\d (\d{3})/.exec(messageOf(error))?.[1]) || undefined);
+
 /** What went wrong before the store was asked. */
 function failureOfProxy(error: unknown, { status }: Failure): Failure | undefined {
   const causes = causesOf(error);
   const advice = 'Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY in `backup.agent.env`';
   const tunnel = causes.find(({ code }) => code === 'ERR_PROXY_TUNNEL');
-  const answer = tunnel?.statusCode ?? status;
+  const answer = (tunnel && statusOfTunnel(tunnel)) ?? status;
   if (answer === 407) return { status: answer, words: 'The proxy wants another user or password', advice };
   if (answer === 413)
     return { status, words: 'Too large', advice: 'Allow larger requests in the proxy or Ingress of the store' };

@@ -31,7 +31,7 @@ export async function readOptionalKey(folder: string, ...names: string[]): Promi
 const plain = (name: string): string => name.toLowerCase().replace(/[_-]/g, '');
 
 /** The kubelet keeps its own entries in the folder, whose names begin with two dots. */
-async function keysIn(folder: string): Promise<readonly string[]> {
+export async function keysIn(folder: string): Promise<readonly string[]> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
     return [];

@@ -1109,7 +1109,7 @@ spec:
                             credentialsSecret:
                               type: string
                               maxLength: 253
-                              description: "Name of a Secret in the same namespace, with accountName and accountKey. Default: the cloud identity of the ServiceAccount in backup.agent."
+                              description: "Name of a Secret in the same namespace, with accountName and accountKey, or with sasToken. Default: the cloud identity of the ServiceAccount in backup.agent."
                           required:
                             - serviceURL
                             - container
@@ -1414,7 +1414,7 @@ spec:
                                     credentialsSecret:
                                       type: string
                                       maxLength: 253
-                                      description: "Name of a Secret in the same namespace, with accountName and accountKey. Default: the cloud identity of the ServiceAccount in backup.agent."
+                                      description: "Name of a Secret in the same namespace, with accountName and accountKey, or with sasToken. Default: the cloud identity of the ServiceAccount in backup.agent."
                                   required:
                                     - serviceURL
                                     - container

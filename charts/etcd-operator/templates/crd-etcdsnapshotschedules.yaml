@@ -324,7 +324,7 @@ spec:
                                 credentialsSecret:
                                   type: string
                                   maxLength: 253
-                                  description: "Name of a Secret in the same namespace, with accountName and accountKey. Default: the cloud identity of the ServiceAccount in backup.agent."
+                                  description: "Name of a Secret in the same namespace, with accountName and accountKey, or with sasToken. Default: the cloud identity of the ServiceAccount in backup.agent."
                               required:
                                 - serviceURL
                                 - container

@@ -1,0 +1,54 @@
+// The cloud identity of the Pod at Azure. Loaded only where it is used, because its library is a third of the code.
+import { Agent } from 'node:http';
+import {
+  ManagedIdentityCredential,
+  WorkloadIdentityCredential,
+  type TokenCredential,
+  type TokenCredentialOptions,
+} from '@azure/identity';
+import type { Failure } from './failures.ts';
+import type { Patience } from './patience.ts';
+import { agentFor } from './proxy.ts';
+import { isPassing, tokensOf, type NoToken } from './tokens.ts';
+
+/** Azure sets the variable in Pods that have its label. Otherwise the identity is that of the node. */
+const isOfWorkload = (): boolean => process.env['AZURE_FEDERATED_TOKEN_FILE'] !== undefined;
+
+/** Throws NoToken. */
+export function cloudIdentity(connecting: TokenCredentialOptions, patience: Patience): TokenCredential {
+  // The request to the store is repeated, and with it that for the token.
+  const options = { ...connecting, retryOptions: { maxRetries: 0 } };
+  const getToken = tokensOf(() => {
+    const credential = isOfWorkload() ? ofWorkload(options) : ofNode(options);
+    return () => credential.getToken('https://storage.azure.com/.default');
+  }, patience);
+  return { getToken };
+}
+
+function ofWorkload(options: TokenCredentialOptions): TokenCredential {
+  const authority = process.env['AZURE_AUTHORITY_HOST'] ?? 'https://login.microsoftonline.com';
+  return new WorkloadIdentityCredential({
+    ...options,
+    agent: agentFor(new URL(authority)),
+    // Only the authority is asked, and not the public cloud whether it knows the authority.
+    disableInstanceDiscovery: true,
+  });
+}
+
+function ofNode(options: TokenCredentialOptions): TokenCredential {
+  const clientId = process.env['AZURE_CLIENT_ID']?.trim();
+  // With an agent, the library uses no proxy.
+  return new ManagedIdentityCredential({ ...options, ...(clientId ? { clientId } : {}), agent: new Agent() });
+}
+
+export function tokenFailure(error: NoToken): Failure {
+  const { status, errorCode, errorMessage }: { status?: number; errorCode?: string; errorMessage?: string } = Object(
+    Object(error.cause).cause,
+  );
+  const isSilent = error.cause === undefined || errorCode === 'network_error';
+  const described = /Description: (.*?)(?: - Correlation ID|$)/m.exec(errorMessage ?? '')?.[1];
+  const words = `Azure gives no token: ${isSilent ? 'no answer' : (described ?? error.message)}`;
+  const code = isSilent || (status !== undefined && isPassing(status)) ? 'Unreachable' : 'Refused';
+  const advice = 'Set the label azure.workload.identity/use, AZURE_CLIENT_ID or `credentialsSecret`';
+  return isOfWorkload() ? { code, words } : { code, words, advice };
+}

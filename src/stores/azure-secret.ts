@@ -1,0 +1,65 @@
+// The Secret for Azure: the key of the account, or a SAS token.
+import { StoreError } from '../errors.ts';
+import { keysIn, readOptionalKey } from './secret.ts';
+
+export type AzureSecret =
+  | { readonly kind: 'Key'; readonly accountName: string | undefined; readonly accountKey: string }
+  | { readonly kind: 'SAS'; readonly token: URLSearchParams };
+
+/** After our own names: those of the CSI drivers of Azure, of its command `az`, of Velero, Flux and Gardener. */
+const names = {
+  accountName: ['accountName', 'azurestorageaccountname', 'AZURE_STORAGE_ACCOUNT', 'storageAccount'],
+  accountKey: [
+    'accountKey',
+    'azurestorageaccountkey',
+    'AZURE_STORAGE_KEY',
+    'AZURE_STORAGE_ACCOUNT_ACCESS_KEY',
+    'storageKey',
+  ],
+  sasToken: ['sasToken', 'azurestorageaccountsastoken', 'AZURE_STORAGE_SAS_TOKEN', 'sasKey'],
+  connectionString: ['connectionString', 'AZURE_STORAGE_CONNECTION_STRING'],
+} as const;
+
+export async function readAzureSecret(folder: string, secret: string): Promise<AzureSecret> {
+  const connection = (await readOptionalKey(folder, ...names.connectionString)) ?? '';
+  const accountName = (await readOptionalKey(folder, ...names.accountName)) ?? setting(connection, 'AccountName');
+  const accountKey = (await readOptionalKey(folder, ...names.accountKey)) ?? setting(connection, 'AccountKey');
+  if (accountKey !== undefined) return { kind: 'Key', accountName, accountKey };
+  const pasted = (await readOptionalKey(folder, ...names.sasToken)) ?? setting(connection, 'SharedAccessSignature');
+  if (pasted === undefined) throw new StoreError('Refused', `The Secret ${secret} ${lackOf(await keysIn(folder))}.`);
+  const token = sasTokenIn(pasted);
+  if (!token.has('sig'))
+    throw new StoreError('Refused', `The key sasToken of the Secret ${secret} is no SAS token: it has no part sig=.`);
+  return { kind: 'SAS', token };
+}
+
+const lackOf = (keys: readonly string[]): string =>
+  keys.length === 0
+    ? 'does not exist, or has no value for accountName'
+    : `needs accountName and accountKey, or sasToken. Its keys are ${keys.slice(0, 5).join(', ')}`;
+
+/** Of a connection string. */
+const setting = (connection: string, name: string): string | undefined =>
+  new RegExp(`(?:^|;)\\s*${name}=([^;]+)`).exec(connection)?.[1];
+
+/** As people paste it: alone, after a question mark, in a URL or a connection string, in quotes, or from a web page. */
+export function sasTokenIn(pasted: string): URLSearchParams {
+  const text = pasted.replace(/["'\s]/g, '').replace(/&amp;|\\u0026/g, '&');
+  const query = setting(text, 'SharedAccessSignature') ?? text;
+  // In a signature, a plus is no space.
+  const token = new URLSearchParams(query.slice(query.indexOf('?') + 1).replaceAll('+', '%2B'));
+  // They say what a URL does.
+  for (const name of ['restype', 'comp']) token.delete(name);
+  return token;
+}
+
+/** Why Azure refuses this token, if the token itself tells. */
+export function flawOf(token: URLSearchParams, now: number): string | undefined {
+  const timeOf = (name: string): number => Date.parse(token.get(name) ?? '');
+  const shown = (time: number): string => new Date(time).toISOString().replace('.000', '');
+  // The second is the end of the key of a user who has signed the token.
+  const end = [timeOf('se'), timeOf('ske')].find((time) => time <= now);
+  if (end !== undefined) return `has expired at ${shown(end)}`;
+  if (timeOf('st') > now) return `is not valid before ${shown(timeOf('st'))}`;
+  return token.get('sr') === 'b' ? 'is for one blob, and not for the container' : undefined;
+}

@@ -1,0 +1,68 @@
+// Who the agent is for Google: the key in a Secret, or the cloud identity of the Pod.
+import { Agent } from 'node:http';
+import { gaxios, GoogleAuth, type JWTInput } from 'google-auth-library';
+import { StoreError } from '../errors.ts';
+import type { Failure } from './failures.ts';
+import type { Patience } from './patience.ts';
+import { readKey } from './secret.ts';
+import { isPassing, tokensOf, type NoToken } from './tokens.ts';
+
+/** After our own name: those in the instructions of Google, Velero, Flux and Gardener. */
+const keyNames = [
+  'serviceAccount.json',
+  'key.json',
+  'credentials.json',
+  'service-account.json',
+  'cloud',
+  'serviceaccount',
+  'serviceaccount.json',
+] as const;
+
+export async function readAccount(folder: string, secret: string): Promise<JWTInput> {
+  const text = await readKey(folder, secret, ...keyNames);
+  try {
+    return Object(JSON.parse(text));
+  } catch {
+    // The error of the parser shows a part of the text.
+    throw new StoreError('Refused', `The key ${keyNames[0]} of the Secret ${secret} is not valid JSON.`);
+  }
+}
+
+/** The libraries look for a project if they have none, which can fail. No request for objects needs one. */
+export const projectId = 'none';
+
+/** The headers that authorize a request. Without an account: those of the cloud identity. Throws NoToken. */
+export function authorization(
+  account: JWTInput | undefined,
+  agent: (url: URL) => Agent,
+  patience: Patience,
+): () => Promise<Headers> {
+  // Only the metadata server is asked through this instance, which would otherwise use HTTPS_PROXY.
+  gaxios.instance.defaults.agent = new Agent();
+  return tokensOf(() => {
+    const auth = new GoogleAuth({
+      projectId,
+      scopes: ['https://www.googleapis.com/auth/cloud-platform'],
+      clientOptions: { transporterOptions: { agent } },
+      ...(account === undefined ? {} : { credentials: account }),
+    });
+    return async () => {
+      const client = await auth.getClient();
+      // Workload Identity Federation would exchange its token on a connection of its own, with another reading of NO_PROXY.
+      Object.assign(Object(Object(client).stsCredential), { transporter: client.transporter });
+      return client.getRequestHeaders();
+    };
+  }, patience);
+}
+
+export function tokenFailure({ message, cause }: NoToken, secret: string | undefined): Failure {
+  if (message.startsWith('Could not load the default credentials'))
+    return { code: 'Refused', words: 'The Pod has no cloud identity, and the destination has no credentialsSecret' };
+  const { status, config }: { status?: number; config?: unknown } = Object(cause);
+  // Only errors of requests have a `config`. The others are of a key that can't be used.
+  const isUnreachable = status === undefined ? cause === undefined || config !== undefined : isPassing(status);
+  const words = `Google gives no token: ${message.replace(/^.*Could not refresh access token: /, '')}`;
+  if (isUnreachable) return { code: 'Unreachable', words };
+  const advice = secret === undefined ? 'Check `backup.agent.serviceAccountName`' : 'Check `gcs.credentialsSecret`';
+  return { code: 'Refused', words, advice };
+}

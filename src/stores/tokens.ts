@@ -1,0 +1,33 @@
+// The tokens of a cloud identity. Another service than the store issues them, and a message says which of the two has failed.
+import type { Patience } from './patience.ts';
+
+/** The cause is the error of the library. There is none if the service was silent. */
+export class NoToken extends Error {
+  override readonly name = 'NoToken';
+}
+
+/**
+ * `create` makes a credential of a library, which keeps its token until that expires. After a failure a new credential is made: the libraries
+ * let later calls wait for a request that hangs, or repeat an old error for a minute.
+ */
+export function tokensOf<T>(create: () => () => Promise<T>, { silenceMs }: Patience): () => Promise<T> {
+  let credential: (() => Promise<T>) | undefined;
+  const ask = async (): Promise<T> => (credential ??= create())();
+  return async () => {
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
+    // Before the request to the store counts as silent.
+    const timer = setTimeout(() => reject(new NoToken('no answer')), silenceMs * 0.75);
+    ask().then(resolve, (cause: unknown) => reject(new NoToken(String(Object(cause).message), { cause })));
+    try {
+      return await promise;
+    } catch (error) {
+      credential = undefined;
+      throw error;
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+}
+
+/** Whether a service that has answered with this status can have a token soon. The metadata service of Azure says 410 while it is updated. */
+export const isPassing = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status);

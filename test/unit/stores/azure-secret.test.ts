@@ -1,0 +1,47 @@
+// A SAS token as people paste it, and what it tells about itself.
+import { createHash } from 'node:crypto';
+import { expect, test } from '@jest/globals';
+import { flawOf, sasTokenIn } from '../../../src/stores/azure-secret.ts';
+
+const url = 'https://account.blob.core.windows.net/';
+
+const places: readonly ((query: string) => string)[] = [
+  (query) => query,
+  (query) => `?${query}`,
+  (query) => `${url}?${query}`,
+  (query) => `${url}snapshots?restype=container&comp=list&${query}`,
+  (query) => `BlobEndpoint=${url};SharedAccessSignature=${query}`,
+  (query) => `SharedAccessSignature=?${query};BlobEndpoint=${url};`,
+];
+
+const changes: readonly ((text: string) => string)[] = [
+  (text) => text.replace(/%[\dA-F]{2}/g, decodeURIComponent),
+  (text) => text.replaceAll('&', '&amp;'),
+  (text) => `"${text}"`,
+  (text) => text.replace(/.{76}/g, '$&\r\n'),
+];
+
+test('each token is the same after each way to paste it', () => {
+  for (let seed = 0; seed < 200; seed += 1) {
+    const chance = createHash('sha256').update(String(seed)).digest();
+    const token = { sp: 'rwdl', se: '2030-01-02T03:04:05Z', sig: chance.toString('base64'), sv: '2024-11-04' };
+    const chosen = changes.filter((_, index) => chance.readUInt8(index) % 2 === 0);
+    for (const place of places) {
+      const pasted = chosen.reduce((text, change) => change(text), place(new URLSearchParams(token).toString()));
+      expect([pasted, Object.fromEntries(sasTokenIn(pasted))]).toEqual([pasted, token]);
+    }
+  }
+});
+
+test.each([
+  ['se=2027-01-01', undefined],
+  ['si=policy', undefined],
+  ['se=soon', undefined],
+  ['se=2026-01-01', '2026-01-01T00:00:00Z'],
+  ['se=2027-01-01&ske=2026-05-01T10:00Z', '2026-05-01T10:00:00Z'],
+  ['st=2026-07-01T10:00:00Z&se=2027-01-01', '2026-07-01T10:00:00Z'],
+  ['sr=b', 'blob'],
+])('in June 2026, the flaw of %s is %s', (query, flaw) => {
+  const expected = flaw === undefined ? undefined : expect.stringContaining(flaw);
+  expect(flawOf(new URLSearchParams(query), Date.parse('2026-06-01'))).toEqual(expected);
+});
