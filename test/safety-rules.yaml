@@ -536,6 +536,8 @@ test/unit/snapshot/deletion.test.ts:
   - a corrupt snapshot does not make an older good one worthless
   - a snapshot has its finalizer before the first byte is stored
   - a snapshot that is deleted before it is complete leaves nothing in the store
+test/unit/snapshot/many.test.ts:
+  - a newer snapshot that the operator only remembers does not let the newest one be deleted
 test/unit/snapshot/members.test.ts:
   - no snapshot is taken of a member that clients cannot use
   - no snapshot is taken while nobody knows whose data is right

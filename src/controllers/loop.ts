@@ -57,6 +57,8 @@ export interface Loop extends Controller {
   readonly enqueue: (key: string) => void;
   /** Asks for a pass in this many milliseconds. */
   readonly later: (key: string, ms: number) => void;
+  /** How many objects have a pass now or later. */
+  readonly size: () => number;
   /** Whether silence can be trusted: every watch is open and was heard lately. */
   readonly isWatching: () => boolean;
 }
@@ -69,6 +71,17 @@ const elsewhereMs = 15_000;
 
 /** After a refusal in a namespace that is being deleted. Kubernetes mostly deletes the object before. */
 const endingMs = 5_000;
+
+/** Throws each other error of the pass. */
+async function isRefusedAsEnding(pass: Promise<void>): Promise<boolean> {
+  try {
+    await pass;
+    return false;
+  } catch (error) {
+    if (isInEndingNamespace(error)) return true;
+    throw error;
+  }
+}
 
 /** Another process can have the Lease of the namespace. */
 async function isOurs(
@@ -92,10 +105,7 @@ export function startLoop({ kube, worksIn, events, log, metrics }: ControllerOpt
     clock: monotonicClock,
     async run(key) {
       if (!(await isOurs(worksIn, key, onRefused))) return queue.later(key, elsewhereMs);
-      await pass(key).catch((error: unknown) => {
-        if (!isInEndingNamespace(error)) throw error;
-        queue.later(key, endingMs);
-      });
+      if (await isRefusedAsEnding(pass(key))) queue.later(key, endingMs);
     },
     ...(workers === undefined ? {} : { workers }),
     ...(backOff === undefined ? {} : { backOff: () => backOff }),
@@ -120,6 +130,7 @@ export function startLoop({ kube, worksIn, events, log, metrics }: ControllerOpt
   return {
     enqueue: (key) => queue.enqueue(key),
     later: (key, ms) => queue.later(key, ms),
+    size: () => queue.size(),
     isWatching: () => watcher.alive(),
     stuck() {
       const oldest = queue.oldestPass();

@@ -35,6 +35,10 @@ export interface SmallController<K extends Subject, O extends Record<K, WithCond
   readonly kind: Kind<O[K]>;
   /** Other objects whose changes cause a pass. */
   readonly related?: readonly Related[];
+  /** The object, as a watch reports it, needs no pass. For kinds with thousands of objects that are over. */
+  readonly rests?: (object: O[K]) => boolean;
+  /** `open`: how many objects have a pass now or later. Returns the milliseconds that count instead. */
+  readonly paced?: (ms: number, open: number) => number;
   /** All reads. Undefined: there is nothing to do, for example because the object does not exist. */
   readonly observe: (sources: S, at: Required<Name>) => Promise<O | undefined>;
   /** Pure. */
@@ -73,7 +77,7 @@ export function startController<K extends Subject, O extends Record<K, WithCondi
   controller: SmallController<K, O, P, S>,
   sources: S,
 ): Controller {
-  const { subject, kind, related = [] } = controller;
+  const { subject, kind, related = [], rests, paced = (ms) => ms } = controller;
   const loop: Loop = startLoop(options, {
     subject,
     watches: scopesOf(options.namespaces).flatMap((scope) => [
@@ -81,14 +85,18 @@ export function startController<K extends Subject, O extends Record<K, WithCondi
       ...related.map(({ kind, labels }) => ({ kind, scope: labels === undefined ? scope : { ...scope, labels } })),
     ]),
     onChange(changed, object) {
+      if (isOfKind(kind, object) && rests?.(object) === true) return;
       const key = changed === kind ? keyOf(object) : keyInLabel(related, changed, object);
       if (key !== undefined) loop.enqueue(key);
     },
     pass: (key) => runPass(controller, ports, key),
   });
-  const ports = portsOf(options, loop, subject, sources);
+  const later = (key: string, ms: number): void => loop.later(key, paced(ms, loop.size()));
+  const ports = portsOf(options, { ...loop, later }, subject, sources);
   return loop;
 }
+
+const isOfKind = <T extends KubeObject>({ kind }: Kind<T>, object: KubeObject): object is T => object.kind === kind;
 
 function keyInLabel(
   related: readonly Related[],

@@ -76,6 +76,11 @@ export class Queue {
     return this.#ready.size;
   }
 
+  /** Number of keys that have a pass now or later. */
+  size(): number {
+    return this.#entries.size;
+  }
+
   /** The oldest running pass. If it is too old, a worker hangs. */
   oldestPass(): { readonly key: string; readonly ms: number } | undefined {
     return oldest(this.#entries, this.#clock.now());

@@ -10,6 +10,7 @@ import { createAgentPod } from '../agent-create.ts';
 import { writeNote, type Writer } from '../status.ts';
 import { settingsAt } from './desired/kept-settings.ts';
 import { createIdentity, issueIdentity } from './identity.ts';
+import { hasSnapshot } from './others.ts';
 import type { SnapshotPlan, SnapshotStep } from './progress.ts';
 
 /** `snapshot` has the resourceVersion of the last write. */
@@ -67,9 +68,10 @@ async function keepSettings(
 /** Reads after the end of this EtcdSnapshot: of two that end together, the later one then finds no other. */
 async function forgetSettings(kube: Kube, snapshot: EtcdSnapshot, uid: string): Promise<void> {
   const at = settingsAt(snapshot);
-  const { items } = await kube.list(etcdSnapshots, { namespace: at.namespace });
-  const others = items.filter(({ metadata }) => metadata?.uid !== snapshot.metadata?.uid);
-  if (others.some(({ spec }) => spec.clusterName === snapshot.spec.clusterName)) return;
+  const { clusterName } = snapshot.spec;
+  const isOther = ({ metadata, spec }: EtcdSnapshot): boolean =>
+    metadata?.uid !== snapshot.metadata?.uid && spec.clusterName === clusterName;
+  if (await hasSnapshot(kube, at.namespace, `name ${clusterName}`, isOther)) return;
   await orAbsent(kube.delete(configMaps, at, uid));
 }
 

@@ -9,7 +9,7 @@ import { actOnSnapshot } from './act.ts';
 import { agentAppName } from './desired/agent-pod.ts';
 import { observeSnapshot, type SnapshotSources } from './observe.ts';
 import type { ObservedSnapshot } from './observed.ts';
-import { planSnapshot } from './plan.ts';
+import { paced, planSnapshot, rests } from './plan.ts';
 import type { SnapshotPlan } from './progress.ts';
 import { reportSnapshot } from './report.ts';
 import { notCreated } from './rules/attempt.ts';
@@ -18,6 +18,8 @@ export const snapshotController: SmallController<'snapshot', ObservedSnapshot, S
   subject: 'snapshot',
   kind: etcdSnapshots,
   related: [{ kind: pods, labels: { [labels.name]: agentAppName }, nameLabel: labels.snapshot }],
+  rests,
+  paced,
   observe: observeSnapshot,
   plan: planSnapshot,
   report: reportSnapshot,

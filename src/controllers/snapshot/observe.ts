@@ -1,5 +1,4 @@
 // One observation of a snapshot: all reads of a pass. A snapshot that is over needs little besides its own Pods.
-import { briefSnapshot } from '../../crd/brief-snapshot.ts';
 import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
@@ -16,9 +15,19 @@ import type { PassSources } from '../passes.ts';
 import { agentSeen } from './assess/agent-seen.ts';
 import { programOf, type AgentSource } from '../agent-program.ts';
 import { containerAtWork } from '../agent-state.ts';
+import { agentAppName } from './desired/agent-pod.ts';
 import { settingsAt } from './desired/kept-settings.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
-import { deletesData, isBeingDeleted, isCopy, isNewest, isOver } from './assess/state.ts';
+import { hasSnapshot } from './others.ts';
+import {
+  deletesData,
+  isBeingDeleted,
+  isComplete,
+  isCopy,
+  isNewest,
+  isOver,
+  keepsSettingsLater,
+} from './assess/state.ts';
 
 export interface SnapshotSources extends PassSources {
   readonly agents: AgentSource;
@@ -37,6 +46,16 @@ export async function observeSnapshot(
   // A running agent goes on: its snapshot is possibly the last one of this cluster.
   if (agents.length === 0 && !isBeingDeleted(snapshot) && (await isNamespaceEnding(kube, at.namespace)))
     return { now: now(), snapshot, agents, members: [], isNamespaceEnding: true };
+  const observed = await observeForWork(sources, snapshot, agents);
+  return (await mustWait(kube, observed)) ? { ...observed, isCrowded: true } : observed;
+}
+
+async function observeForWork(
+  sources: SnapshotSources,
+  snapshot: EtcdSnapshot,
+  agents: readonly AgentSeen[],
+): Promise<ObservedSnapshot> {
+  const { kube, now } = sources;
   const { cluster, keptSettings } = await settingsOf(kube, snapshot);
   const members = cluster === undefined ? [] : await membersOf(kube, cluster);
   const program = await programOf(kube, sources.agents);
@@ -54,6 +73,16 @@ export async function observeSnapshot(
   });
 }
 
+/** In a namespace, before another Pod finds or deletes data. */
+const mostAgents = 8;
+
+async function mustWait(kube: Kube, { snapshot, agents, isSought }: ObservedSnapshot): Promise<boolean> {
+  if (agents.length > 0 || !(isSought ?? deletesData(snapshot))) return false;
+  const namespace = snapshot.metadata?.namespace ?? '';
+  const { items } = await kube.list(pods, { namespace, labels: { [labels.name]: agentAppName }, cached: true });
+  return items.filter((pod) => !isEnding(pod)).length >= mostAgents;
+}
+
 type WithSettings = Pick<ObservedSnapshot, 'cluster' | 'keptSettings'>;
 
 async function settingsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> {
@@ -62,11 +91,8 @@ async function settingsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSetti
   return withoutUndefined<WithSettings>({ cluster, keptSettings: await orUnknown(kube.get(configMaps, at)) });
 }
 
-/** An older operator has kept no settings. Not for the many snapshots of a schedule: its next run keeps them. */
-async function forDeletion(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> {
-  const isScheduled = snapshot.metadata?.labels?.[labels.schedule] !== undefined;
-  return snapshot.spec.deletionPolicy === 'Delete' && !isScheduled ? settingsOf(kube, snapshot) : {};
-}
+const forDeletion = async (kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> =>
+  keepsSettingsLater(snapshot) ? settingsOf(kube, snapshot) : {};
 
 /** Only in the first pass: it decides whether the snapshot is a new run. */
 async function scheduleOf(kube: Kube, snapshot: EtcdSnapshot): Promise<EtcdSnapshotSchedule | undefined> {
@@ -150,8 +176,10 @@ async function keepsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<Keeps | unde
   if (space === undefined || kind === undefined) return 'Unknown';
   if (isEnding(space)) return 'Namespace';
   if (isEnding(kind)) return 'Kind';
-  const { items } = await kube.list(etcdSnapshots, { namespace, brief: briefSnapshot });
-  return isNewest(snapshot, items) ? 'Newest' : undefined;
+  return !isComplete(snapshot) || (await hasNewer(kube, namespace, snapshot)) ? undefined : 'Newest';
 }
+
+const hasNewer = (kube: Kube, namespace: string, snapshot: EtcdSnapshot): Promise<boolean> =>
+  hasSnapshot(kube, namespace, `ID ${snapshot.status?.clusterID ?? ''}`, (other) => !isNewest(snapshot, [other]));
 
 const isEnding = ({ metadata }: KubeObject): boolean => metadata?.deletionTimestamp !== undefined;

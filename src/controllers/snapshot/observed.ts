@@ -22,6 +22,8 @@ export interface ObservedSnapshot {
   readonly program?: Program;
   /** The EtcdSnapshot came back without its status, and its data is not found yet. */
   readonly isSought?: true;
+  /** The namespace has enough agents. Never for a snapshot that is to be taken. */
+  readonly isCrowded?: true;
   /** Kubernetes accepts no new Pod there. */
   readonly isNamespaceEnding?: true;
   /** Why the data stays in the store when the EtcdSnapshot is deleted. Absent: nothing speaks against the deletion policy. */

@@ -1,23 +1,31 @@
 // The plan for a snapshot: taking it, finding it again, deleting its data, or clearing up. Pure.
+import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { isNotedAsSought, missingNote } from '../../crd/origin.ts';
 import { reasons } from '../../crd/reasons.ts';
-import { remove, waiting } from './rules/attempt.ts';
+import { idleMs, remove, waiting } from './rules/attempt.ts';
 import { deletion } from './rules/deletion.ts';
 import { finding } from './rules/finding.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import type { SnapshotPlan } from './progress.ts';
-import { hasFinalizer, isBeingDeleted, isOver, placeOf } from './assess/state.ts';
+import { hasFinalizer, isBeingDeleted, isEdited, isOver, keepsSettingsLater, placeOf } from './assess/state.ts';
 import { withKeptSettings } from './rules/settings.ts';
 import { taking } from './rules/taking.ts';
 
 export function planSnapshot(o: ObservedSnapshot): SnapshotPlan {
   if (o.isNamespaceEnding === true) return waiting('NamespaceDeleting', reasons.NamespaceDeleting.meaning);
-  return withNote(o, withKeptSettings(o, isOver(o.snapshot) ? afterwards(o) : work(o)));
+  return withNote(o, withKeptSettings(o, isOver(o.snapshot) ? afterwards(o) : inTurn(o, work(o))));
 }
 
 function work(o: ObservedSnapshot): SnapshotPlan {
   if (isBeingDeleted(o.snapshot)) return deletion(o);
   return o.isSought === true ? finding(o) : taking(o);
+}
+
+/** Thousands of EtcdSnapshots are deleted at once, or come back at once. Their Pods must not fill the nodes. */
+function inTurn({ isCrowded }: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
+  const { progress, steps } = plan;
+  if (isCrowded !== true || progress === undefined || !steps.some(({ kind }) => kind === 'CreateAgent')) return plan;
+  return waiting(progress.reason, `${progress.message} It begins when other agents in this namespace have ended.`);
 }
 
 function afterwards({ snapshot, agents }: ObservedSnapshot): SnapshotPlan {
@@ -33,3 +41,13 @@ function withNote({ snapshot, isSought }: ObservedSnapshot, plan: SnapshotPlan):
   const note = isKept ? undefined : missingNote(snapshot, stored?.location ?? incomplete ?? placeOf(snapshot));
   return note === undefined ? plan : { ...plan, steps: [...plan.steps, { kind: 'NoteOrigin', note }] };
 }
+
+/** A pass would change nothing. A Pod that is left asks for its own pass. */
+export const rests = (snapshot: EtcdSnapshot): boolean =>
+  isOver(snapshot) &&
+  !isEdited(snapshot) &&
+  !keepsSettingsLater(snapshot) &&
+  planSnapshot({ now: 0, snapshot, agents: [], members: [] }).steps.length === 0;
+
+/** All snapshots that only wait have 50 passes in a second together, so a new one does not wait behind them. */
+export const paced = (ms: number, open: number): number => (ms < idleMs ? ms : Math.max(ms, open * 20));

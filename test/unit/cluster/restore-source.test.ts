@@ -125,7 +125,7 @@ describe('the operator reads snapshots after a loss of quorum', () => {
   ])('%s', async (_, status, expected) => {
     const { kube } = new Ground();
     const object = { metadata: at, spec: exampleSpec(), status: { observedGeneration: 1, clusterID: 'c1', ...status } };
-    expect((await observeRestore(kube, agents, object))?.lastResort).toBe(expected);
+    expect((await observeRestore(kube, agents, object, 0))?.lastResort).toBe(expected);
   });
 });
 

@@ -1,6 +1,5 @@
 // Reads after the labelled objects are known: volumes, nodes, classes, the admission policy, schedules, snapshots, and missing PVCs and Pods.
-import { briefSnapshot } from '../../../crd/brief-snapshot.ts';
-import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
 import { labels, protectionPolicy } from '../../../crd/labels.ts';
@@ -38,6 +37,7 @@ import {
   type Source,
 } from '../observed/restore.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
+import { fromSnapshots } from './snapshot-lists.ts';
 
 export interface Around {
   /** By name. Without those that the operator is not allowed to read. */
@@ -197,28 +197,41 @@ export function protectionOf(
   return isEnforced ? 'enforced' : 'absent';
 }
 
-// Reads what a new cluster is restored from. The operator does not watch snapshots for this, so each observation reads again.
+// Reads what a new cluster is restored from. The operator does not watch snapshots for this, so observations read again.
 
 /** Undefined if no data is to be restored. */
 export async function observeRestore(
   kube: Kube,
   agents: AgentSource,
   { metadata, spec, status }: EtcdCluster,
+  now: number,
 ): Promise<RestoreSource | undefined> {
   const restore = restoreIn(spec, status);
   if (restore === undefined && !isWithoutQuorum(status)) return undefined;
   const namespace = metadata?.namespace ?? '';
-  const [program, source, snapshots] = await Promise.all([
+  const [program, source, best] = await Promise.all([
     programOf(kube, agents),
-    restore && (restore.location === undefined ? findSource(kube, namespace, restore) : { location: restore.location }),
-    status && isAllLost(status) ? orUnknown(kube.list(etcdSnapshots, { namespace, brief: briefSnapshot })) : undefined,
+    restore && findSource(kube, namespace, restore, now),
+    status && isAllLost(status) ? findLastResort(kube, namespace, status, now) : undefined,
   ]);
-  return withoutUndefined<RestoreSource>({ program, ...source, ...(snapshots && bestOf(snapshots.items, status)) });
+  return withoutUndefined<RestoreSource>({ program, ...source, ...best });
 }
 
-function bestOf(snapshots: readonly EtcdSnapshot[], status: EtcdCluster['status']): RestoreSource {
+const findLastResort = (
+  kube: Kube,
+  namespace: string,
+  status: EtcdClusterStatus,
+  now: number,
+): Promise<RestoreSource> =>
+  fromSnapshots(kube, now, {
+    scope: { namespace },
+    about: status.clusterID,
+    answer: (snapshots) => bestOf(snapshots, status),
+  });
+
+function bestOf(snapshots: readonly EtcdSnapshot[], status: EtcdClusterStatus): RestoreSource {
   const best = lastResort(snapshots, status);
-  const isOldOne = best !== 'None' && isOld(snapshots, best, status ?? {});
+  const isOldOne = best !== 'None' && isOld(snapshots, best, status);
   return { lastResort: best, ...(isOldOne ? { isLastResortOld: true } : {}) };
 }
 
@@ -240,13 +253,15 @@ function restoreIn(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Re
 const hasPossiblyStarted = (status: EtcdCluster['status']): boolean =>
   status?.clusterID !== undefined || status?.bootstrap?.startTime !== undefined;
 
-async function findSource(kube: Kube, namespace: string, { snapshotName, scheduleName }: Restore): Promise<Source> {
+async function findSource(kube: Kube, namespace: string, restore: Restore, now: number): Promise<Source> {
+  const { location, snapshotName, scheduleName: name = '' } = restore;
+  if (location !== undefined) return { location };
   if (snapshotName !== undefined)
     return sourceOfSnapshot(await orUnknown(kube.get(etcdSnapshots, { namespace, name: snapshotName })));
-  const name = scheduleName ?? '';
-  const [found, schedule] = await Promise.all([
-    orUnknown(kube.list(etcdSnapshots, { namespace, labels: { [labels.schedule]: name }, brief: briefSnapshot })),
-    orUnknown(kube.get(etcdSnapshotSchedules, { namespace, name })),
-  ]);
-  return sourceOfSchedule(found?.items ?? [], schedule);
+  const schedule = await orUnknown(kube.get(etcdSnapshotSchedules, { namespace, name }));
+  return fromSnapshots(kube, now, {
+    scope: { namespace, labels: { [labels.schedule]: name } },
+    about: schedule?.status?.lastSnapshot,
+    answer: (snapshots) => sourceOfSchedule(snapshots, schedule),
+  });
 }

@@ -105,7 +105,7 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
     remembered.reads ?? observeAround(kube, aroundToRead(cluster, labelled, remembered.scheduled)),
     observeEtcd(etcd, asked),
     observeVersionSnapshot(kube, labelled.cluster),
-    observeRestore(kube, agents, labelled.cluster),
+    observeRestore(kube, agents, labelled.cluster, now()),
     observeNamespace(kube, labelled.cluster, remembered.refused !== undefined),
   ]);
   remembered.outdated.throwIfAborted();

@@ -2,7 +2,7 @@
 import { ownNames } from '../../../agent/names.ts';
 import { isCorrupt } from '../../../agent/wanted.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/etcdsnapshot.ts';
-import { snapshotFinalizer } from '../../../crd/labels.ts';
+import { labels, snapshotFinalizer } from '../../../crd/labels.ts';
 import { milliseconds } from '../../../values/time.ts';
 
 export const isBeingDeleted = ({ metadata }: EtcdSnapshot): boolean => metadata?.deletionTimestamp !== undefined;
@@ -46,6 +46,10 @@ export function isCopy({ metadata, status }: EtcdSnapshot): boolean {
   const own = ownNames(status?.location?.manifest ?? '');
   return own !== undefined && !own.endsWith(`_${(metadata?.uid ?? '').slice(0, 8)}_`);
 }
+
+/** Also when it is over, because an older operator has kept no settings. Not the many snapshots of a schedule: its next run keeps them. */
+export const keepsSettingsLater = ({ metadata, spec }: EtcdSnapshot): boolean =>
+  spec.deletionPolicy === 'Delete' && metadata?.labels?.[labels.schedule] === undefined;
 
 /** The next attempt, from 1. */
 export const attemptOf = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;

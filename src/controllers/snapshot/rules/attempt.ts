@@ -96,7 +96,7 @@ export const waiting = (reason: Reason, message: string): SnapshotPlan => ({
 });
 
 const soonMs = 2_000;
-const idleMs = 5_000;
+export const idleMs = 5_000;
 
 /** The kubelet ends a Pod in its grace period. A Pod that is still there later is on a node that does not answer. */
 const isLost = ({ now }: ObservedSnapshot, { endsAt }: AgentSeen): boolean =>

@@ -1,0 +1,29 @@
+// Asks whether a namespace has an EtcdSnapshot of some kind. Each of 10,000 deletions asks that, and a list for each would block the operator.
+// So the name of the last answer is tried first. It is read again, so the memory only saves requests.
+import { briefSnapshot } from '../../crd/brief-snapshot.ts';
+import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { etcdSnapshots } from '../../crd/kinds.ts';
+import { orAbsent } from '../../kube/absent.ts';
+import type { Kube } from '../../kube/kube.ts';
+import { oncePerObject } from '../../values/memo.ts';
+
+const lastAnswers = oncePerObject<Kube, Map<string, string>>(() => new Map());
+
+/** `about`: questions with the same text mostly have the same answer. */
+export async function hasSnapshot(
+  kube: Kube,
+  namespace: string,
+  about: string,
+  fits: (snapshot: EtcdSnapshot) => boolean,
+): Promise<boolean> {
+  const [answers, key] = [lastAnswers(kube), `${namespace}/${about}`];
+  const name = answers.get(key);
+  const last = name === undefined ? undefined : await orAbsent(kube.get(etcdSnapshots, { namespace, name }));
+  if (last !== undefined && fits(last)) return true;
+  const { items } = await kube.list(etcdSnapshots, { namespace, brief: briefSnapshot });
+  // Deletions go by name, so this one stays longest.
+  const found = items.findLast(fits)?.metadata?.name;
+  if (found === undefined) answers.delete(key);
+  else answers.set(key, found);
+  return found !== undefined;
+}

@@ -1,0 +1,132 @@
+// Thousands of EtcdSnapshots: what the operator reads and creates does not grow with their number.
+import { beforeEach, expect, test } from '@jest/globals';
+import { pino } from 'pino';
+import { observeRestore } from '../../../src/controllers/cluster/observe/by-name.ts';
+import { startSnapshots } from '../../../src/controllers/snapshot/controller.ts';
+import { paced } from '../../../src/controllers/snapshot/plan.ts';
+import { etcdSnapshots } from '../../../src/crd/kinds.ts';
+import { labels, snapshotFinalizer } from '../../../src/crd/labels.ts';
+import type { Kube } from '../../../src/kube/kube.ts';
+import type { ObjectMeta } from '../../../src/kube/objects.ts';
+import { createMetrics } from '../../../src/process/metrics.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
+import { agents } from '../../support/agents.ts';
+import { at, destination, SnapshotGround, Snapshots, snapshotSpec, stored, taskOf } from '../../support/snapshots.ts';
+import { exampleSpec } from '../desired/example.ts';
+
+let ground: SnapshotGround;
+let operator: Snapshots;
+/** How often the operator has listed EtcdSnapshots, and which ones it has read by name. */
+let lists: number;
+let read: string[];
+
+beforeEach(async () => {
+  ground = new SnapshotGround();
+  await ground.createSurroundings();
+  await ground.createCluster();
+  [lists, read] = [0, []];
+  const { kube, others } = ground;
+  const counted: Pick<Kube, 'list' | 'get'> = {
+    list(kind, scope) {
+      if (kind.kind === etcdSnapshots.kind) lists += 1;
+      return others.list(kind, scope);
+    },
+    get(kind, name) {
+      if (kind.kind === etcdSnapshots.kind) read.push(name.name);
+      return others.get(kind, name);
+    },
+  };
+  Object.assign(kube, counted);
+  operator = new Snapshots(ground);
+});
+
+/** Returns their names, the oldest first. */
+async function createComplete(count: number, more: ObjectMeta = {}): Promise<readonly string[]> {
+  const names = Array.from({ length: count }, (_, index) => `n${String(1000 + index)}`);
+  for (const [index, name] of names.entries()) {
+    const metadata = { ...at, name, finalizers: [snapshotFinalizer], ...more };
+    await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ deletionPolicy: 'Delete' }) });
+    const time = rfc3339(ground.now + index * 1_000);
+    const content = {
+      clusterID: 'cafe',
+      location: { destination, manifest: name },
+      startTime: time,
+      completionTime: time,
+    };
+    const patch = { metadata: {}, status: { observedGeneration: 1, result: 'Succeeded', ...content } };
+    await ground.others.patch(etcdSnapshots, metadata, patch, 'status');
+  }
+  return names;
+}
+
+test('many deletions need one list and a few Pods at a time, and hold up no new snapshot', async () => {
+  const [newest, ...others] = (await createComplete(25)).toReversed();
+  for (const name of others) ground.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
+  await operator.pass();
+  await ground.create({}, 'today');
+  await operator.pass();
+  const kinds = (await ground.agents()).map((pod) => Object(taskOf(pod)).kind);
+  expect(kinds).toEqual([...Array.from({ length: 8 }, () => 'Delete'), 'Snapshot']);
+  for (let round = 0; round < 8; round += 1) {
+    await ground.agentsAnswer(stored);
+    await operator.pass();
+  }
+  const { items } = await ground.others.list(etcdSnapshots, {});
+  expect([items.map(({ metadata }) => metadata?.name), lists]).toEqual([[newest, 'today'], 1]);
+});
+
+test('the newest snapshot stays, also if a newer one was there at the last deletion', async () => {
+  const [first = '', second = '', third = ''] = await createComplete(3);
+  ground.others.deleteBy(etcdSnapshots, { ...at, name: first }, 'Background');
+  await operator.pass();
+  ground.others.remove(etcdSnapshots, { ...at, name: third });
+  ground.others.deleteBy(etcdSnapshots, { ...at, name: second }, 'Background');
+  await operator.pass();
+  expect([await ground.snapshot(second), (await ground.agents()).map(taskOf)]).toMatchObject([
+    undefined,
+    [{ manifest: first }],
+  ]);
+});
+
+test('an operator that starts reads no snapshot of a schedule that is over', async () => {
+  await createComplete(5, { labels: { [labels.schedule]: 'hourly' } });
+  await operator.pass();
+  await ground.create({}, 'today');
+  read = [];
+  const begun = Promise.withResolvers<void>();
+  const controller = startSnapshots({
+    kube: ground.kube,
+    writer: ground.kube,
+    namespaces: [],
+    worksIn: () => Promise.resolve(true),
+    mayWrite: () => undefined,
+    events: { record: () => begun.resolve(), flush: () => Promise.resolve() },
+    log: pino({ level: 'silent' }),
+    metrics: createMetrics(),
+    agents,
+  });
+  await begun.promise;
+  await controller.stop();
+  expect(new Set(read)).toEqual(new Set(['today']));
+});
+
+test.each([
+  ['a few wait as usual', 5_000, 100, 5_000],
+  ['many wait longer', 5_000, 10_000, 200_000],
+  ['one with an agent never does', 2_000, 10_000, 2_000],
+])('%s', (_, ms, open, expected) => {
+  expect(paced(ms, open)).toBe(expected);
+});
+
+test('a cluster that waits for a restore reads a long list rarely', async () => {
+  const names = await createComplete(600, { labels: { [labels.schedule]: 'hourly' } });
+  const cluster = {
+    metadata: at,
+    spec: exampleSpec({ bootstrap: { restore: { source: 'Schedule', scheduleName: 'hourly' } } }),
+  };
+  const chosenAfter = async (ms: number) =>
+    (await observeRestore(ground.kube, agents, cluster, ground.now + ms))?.location?.manifest;
+  expect([await chosenAfter(0), await chosenAfter(250), lists]).toEqual([names.at(-1), names.at(-1), 1]);
+  ground.others.remove(etcdSnapshots, { ...at, name: names.at(-1) ?? '' });
+  expect(await chosenAfter(2_000)).toBe(names.at(-2));
+});
