@@ -1,23 +1,18 @@
-// Google Cloud Storage. The library uploads, but its requests are sent and repeated here: it has no limit of time for a part, and gives up when
-// the store is still away at its first retry.
+// Google Cloud Storage, by its JSON API. The calls of the library take no signal, and so have no end.
 import type { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
 import { Storage } from '@google-cloud/storage';
-import { gaxios, PassThroughClient } from 'google-auth-library';
+import { gaxios } from 'google-auth-library';
 import type { Destination } from '../crd/destination.ts';
-import { StoreError } from '../errors.ts';
 import { extentOf, type Client } from './client.ts';
 import type { Failure } from './failures.ts';
 import { authorization, projectId, readAccount, tokenFailure } from './gcs-identity.ts';
-import { partSizeFor } from './parts.ts';
+import { upload, type Send } from './gcs-upload.ts';
 import type { Ask, Patience } from './patience.ts';
 import { agentFor } from './proxy.ts';
 import type { StoredObject } from './store.ts';
 import { NoToken } from './tokens.ts';
-
-type Send = <T>(request: gaxios.GaxiosOptions) => Promise<gaxios.GaxiosResponse<T>>;
 
 interface Page {
   readonly items?: readonly { readonly name: string; readonly size: string }[];
@@ -32,16 +27,11 @@ export async function gcsStore(
   const account = secret === undefined ? undefined : await readAccount(credentials, secret);
   const agent = agents();
   const send = sender(authorization(account, agent, patience), agent);
-  const objects = `${new Storage({ projectId }).apiEndpoint}/storage/v1/b/${bucket}/o`;
+  const [{ apiEndpoint }, path] = [new Storage({ projectId }), `/storage/v1/b/${bucket}/o`];
+  const objects = `${apiEndpoint}${path}`;
   const urlOf = (name: string): string => `${objects}/${encodeURIComponent(name)}`;
   return {
-    async write(name, body, { expectedSize, signal, ask }) {
-      const file = uploader(send, ask).bucket(bucket).file(name);
-      // A condition of the store: no object has this name.
-      const onlyNew = { preconditionOpts: { ifGenerationMatch: 0 } };
-      const upload = file.createWriteStream({ resumable: true, chunkSize: partSizeFor(expectedSize), ...onlyNew });
-      await pipeline(Readable.from(body, { objectMode: false }), upload, { signal });
-    },
+    write: (name, body, writing) => upload(send, `${apiEndpoint}/upload${path}`, name, body, writing),
     async read(name, from, signal) {
       const headers = { 'accept-encoding': 'identity', ...(from === 0 ? {} : { range: `bytes=${from}-` }) };
       const answer = await send<Readable>({ url: `${urlOf(name)}?alt=media`, headers, responseType: 'stream', signal });
@@ -88,7 +78,6 @@ async function listed(url: string, prefix: string, send: Send, ask: Ask): Promis
   }
 }
 
-/** Sends a request once. */
 function sender(authorize: () => Promise<Headers>, agent: (url: URL) => Agent): Send {
   const client = new gaxios.Gaxios({ agent });
   return async <T>(request: gaxios.GaxiosOptions) => {
@@ -98,44 +87,6 @@ function sender(authorize: () => Promise<Headers>, agent: (url: URL) => Agent): 
     const { data } = answer;
     throw errorOf(answer.status, data instanceof Readable ? await text(data) : data);
   };
-}
-
-/** The library, with each request repeated until it gets through. */
-function uploader(send: Send, ask: Ask): Storage {
-  const authClient = new PassThroughClient();
-  authClient.request = <T>(request: gaxios.GaxiosOptions) =>
-    request.body instanceof Readable
-      ? sendPart<T>(request, request.body, send, ask)
-      : ask((signal) => send<T>({ ...request, signal }));
-  const retryOptions = { retryableErrorFn: () => false };
-  return new Storage({ authClient, projectId, retryOptions, useAuthWithCustomEndpoint: true });
-}
-
-/** A part can be sent again as it is: the store ignores the bytes that it has already. */
-async function sendPart<T>(request: gaxios.GaxiosOptions, part: Readable, send: Send, ask: Ask) {
-  const pieces = await piecesOf(part);
-  const isLast = new Headers(request.headers).get('content-range')?.endsWith('/*') === false;
-  const sent = ask(async (signal, alive) => {
-    const body = Readable.from(reporting(pieces, alive), { objectMode: false });
-    const answer = await send<T>({ ...request, body, signal });
-    // The store can keep less than it got. The library then sends the rest, but not after these two answers.
-    if (answer.status === 308 && (isLast || !answer.headers.has('range')))
-      throw new StoreError('Unreachable', 'It has not kept all of a part');
-    return answer;
-  });
-  return sent.catch((error: unknown) => {
-    // Only a new upload helps.
-    throw failureOf(error).status === 410 ? new StoreError('Unreachable', 'It has dropped the upload') : error;
-  });
-}
-
-const piecesOf = (part: Readable): Promise<readonly Uint8Array[]> => part.toArray();
-
-function* reporting(pieces: readonly Uint8Array[], alive: () => void): Generator<Uint8Array> {
-  for (const piece of pieces) {
-    yield piece;
-    alive();
-  }
 }
 
 interface Refusal {

@@ -7,6 +7,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { always, FaultyProxy, numbered, times, type Fault } from '../support/faulty-proxy.ts';
 import { startForwardProxy } from '../support/forward-proxy.ts';
@@ -55,6 +57,29 @@ describe('Google Cloud Storage', () => {
     const [first] = ground.proxy.seen.filter(ground.isPart);
     expect(first?.size).toBeGreaterThan(10 << 20);
     expect((first?.size ?? 1) % (256 << 10)).toBe(0);
+  });
+
+  test('an upload does not keep the parts that the store has', async () => {
+    setFlagsFromString('--expose-gc');
+    const collect: () => void = runInNewContext('gc');
+    const first: WeakRef<ArrayBuffer>[] = [];
+    let kept: number | undefined;
+    async function* body(): AsyncGenerator<Uint8Array> {
+      for (let count = 0; count < 48; count += 1) {
+        const piece = new Uint8Array(1 << 20);
+        if (count > 0 && count < 8) first.push(new WeakRef(piece.buffer));
+        yield piece;
+      }
+      collect();
+      kept = first.filter((piece) => piece.deref() !== undefined).length;
+    }
+    await (await open()).write('not-kept', body());
+    expect(kept).toBe(0);
+  });
+
+  test('the last request has the CRC32C of the object, so that the store checks it', async () => {
+    await (await open()).write('checked', bytesOf('123456789'));
+    expect(ground.proxy.seen.find(ground.isLast)?.headers['x-goog-hash']).toBe('crc32c=4waSgw==');
   });
 
   test.each<[string, number, Fault]>([

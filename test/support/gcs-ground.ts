@@ -45,7 +45,10 @@ export async function googleGround(): Promise<GoogleGround> {
     missing: at('missing'),
     credentials: {},
     cleans: false,
-    stop: server.stop,
+    stop() {
+      front.mend();
+      return server.stop();
+    },
     close: async () => void (await Promise.all([proxy, front, metadata, server].map((each) => each.close()))),
     proxy,
     metadata,

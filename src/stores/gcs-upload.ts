@@ -1,0 +1,94 @@
+// A resumable upload to Google Cloud Storage. That of the library keeps a piece of each part until its end: 2 GB of memory for 100 GiB.
+import { Readable } from 'node:stream';
+import { CRC32C } from '@google-cloud/storage';
+import type { gaxios } from 'google-auth-library';
+import { StoreError } from '../errors.ts';
+import type { Writing } from './client.ts';
+import { partSizeFor, partsOf } from './parts.ts';
+import type { Ask } from './patience.ts';
+
+/** Sends a request once. Throws an error with its `status` if that is 400 or more. */
+export type Send = <T>(request: gaxios.GaxiosOptions) => Promise<gaxios.GaxiosResponse<T>>;
+
+interface Session {
+  readonly url: string;
+  readonly send: Send;
+  readonly ask: Ask;
+}
+
+/** `uploads` is the URL for the uploads of the bucket. */
+export async function upload(
+  send: Send,
+  uploads: string,
+  name: string,
+  body: AsyncIterable<Uint8Array>,
+  { expectedSize, ask }: Writing,
+): Promise<void> {
+  const size = partSizeFor(expectedSize);
+  // The last is a condition of the store: no object has this name.
+  const params = { name, uploadType: 'resumable', ifGenerationMatch: 0 };
+  const { headers } = await ask((signal) => send({ url: uploads, method: 'POST', params, data: {}, signal }));
+  const url = headers.get('location');
+  if (url === null) throw new StoreError('Unreachable', 'It has begun no upload');
+  const [session, crc] = [{ url, send, ask }, new CRC32C()];
+  let [start, sending] = [0, Promise.resolve()];
+  let last: Uint8Array = new Uint8Array();
+  try {
+    // The store takes one part at a time. The next one is filled meanwhile.
+    for await (const part of partsOf(summed(body, crc), size)) {
+      await sending;
+      if (part.length < size) {
+        last = part;
+        continue;
+      }
+      sending = sendPart(session, part, start);
+      // The error is thrown when its turn comes. Without this Node ends the process before that.
+      sending.catch(() => undefined);
+      start += size;
+    }
+    await sending;
+  } finally {
+    await Promise.allSettled([sending]);
+  }
+  await sendPart(session, last, start, crc.toString());
+}
+
+/** Piece by piece: a whole part would hold up the one on its way. */
+async function* summed(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncGenerator<Uint8Array> {
+  for await (const piece of body) {
+    crc.update(Buffer.from(piece.buffer, piece.byteOffset, piece.length));
+    yield piece;
+  }
+}
+
+/** With the CRC of the object, the part is the last. A part can be sent again as it is: the store ignores the bytes that it has already. */
+async function sendPart({ url, send, ask }: Session, part: Uint8Array, start: number, crc?: string): Promise<void> {
+  const end = start + part.length;
+  const range = part.length === 0 ? '*' : `${start}-${end - 1}`;
+  const headers = {
+    'content-length': String(part.length),
+    'content-range': `bytes ${range}/${crc === undefined ? '*' : end}`,
+    ...(crc === undefined ? {} : { 'x-goog-hash': `crc32c=${crc}` }),
+  };
+  await ask(async (signal, alive) => {
+    const body = Readable.from(piecesOf(part, alive), { objectMode: false });
+    const answer = await send({ url, method: 'PUT', headers, body, signal });
+    // The store can keep less than it got.
+    const isKept = crc === undefined ? answer.headers.get('range') === `bytes=0-${end - 1}` : answer.status < 300;
+    if (!isKept) throw new StoreError('Unreachable', 'It has not kept all of a part');
+  }, slowness).catch((error: unknown) => {
+    // Only a new upload helps.
+    throw Object(error).status === 410 ? new StoreError('Unreachable', 'It has dropped the upload') : error;
+  });
+}
+
+/** The end of a part leaves the buffers of the system unseen. */
+const slowness = 2;
+const pieceSize = 1 << 18;
+
+function* piecesOf(part: Uint8Array, alive: () => void): Generator<Uint8Array> {
+  for (let at = 0; at < part.length; at += pieceSize) {
+    yield part.subarray(at, at + pieceSize);
+    alive();
+  }
+}
