@@ -45,6 +45,13 @@ const report = (ground: Ground, status: Status) => {
   return ground.others.patch(etcdSnapshots, { ...at, name: 'first' }, patch, 'status');
 };
 
+async function createSchedule(ground: Ground, reason: string, clusterName: string): Promise<void> {
+  const metadata = { ...at, name: 'nightly' };
+  await ground.others.create(etcdSnapshotSchedules, { metadata, spec: scheduleSpec({ clusterName }) });
+  const patch = { metadata: {}, status: { conditions: [is('Ready', 'True', reason)] } };
+  await ground.others.patch(etcdSnapshotSchedules, metadata, patch, 'status');
+}
+
 const isStalled = (conditions: readonly Condition[] = []): boolean =>
   conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');
 
@@ -113,22 +120,19 @@ describe('a new cluster', () => {
     ['Suspended', 'Stalled SnapshotNotFound'],
   ])('whose schedule is %s, and has no snapshot yet', async (reason, says) => {
     const ground = await created(bySchedule);
-    const metadata = { ...at, name: 'nightly' };
-    await ground.others.create(etcdSnapshotSchedules, { metadata, spec: scheduleSpec({ clusterName: 'old' }) });
-    const patch = { metadata: {}, status: { conditions: [is('Ready', 'True', reason)] } };
-    await ground.others.patch(etcdSnapshotSchedules, metadata, patch, 'status');
+    await createSchedule(ground, reason, 'old');
     expect(await planAfter(ground, new Operator(ground), 60)).toBe(says);
   });
 });
 
 describe('a restore in place', () => {
-  async function asked() {
+  async function asked(restore = byName) {
     const ground = new Ground();
     await addOperator(ground);
     await settled(ground, { size: 1 });
     ground.now += 3_600_000;
     const clusterID = (await ground.cluster()).status?.clusterID ?? '';
-    await ask(ground, 'back', { type: 'Restore', clusterID, restore: byName });
+    await ask(ground, 'back', { type: 'Restore', clusterID, restore });
     const all = both(new Operator(ground), new Operations(ground));
     const after = async (minutes: number) => [
       await planAfter(ground, all, minutes),
@@ -144,6 +148,12 @@ describe('a restore in place', () => {
     expect(await after(30)).toEqual(['Wait WaitingForSource', false]);
     await report(ground, complete);
     await untilTrue(ground, all, () => isDone(ground, 'back'));
+  });
+
+  test('needs a person if it would go back to a later run of its own schedule', async () => {
+    const { ground, after } = await asked(bySchedule);
+    await createSchedule(ground, 'Scheduled', at.name);
+    expect(await after(6)).toEqual(['Stalled SnapshotNotFound', true]);
   });
 
   test('needs a person if the snapshot never comes', async () => {

@@ -146,7 +146,9 @@ function noSnapshot(o: Observed, purpose: Purpose, { unclear, awaited }: Restore
     return cannotRestore(purpose, 'SnapshotUnclear', unclear, {
       action: `${purpose.correct} There, set \`source\` to Snapshot, and \`snapshotName\` to the one that you want.`,
     });
-  return awaited === undefined ? notThere(o, purpose) : notComplete(o, purpose, awaited);
+  // Nobody wants to go back to what the cluster has at the next run, possibly in the night.
+  const isOfLater = purpose.record.restore?.source === 'Schedule' && awaited?.clusterName === clusterName(o).name;
+  return awaited === undefined || isOfLater ? notThere(o, purpose) : notComplete(o, purpose, awaited);
 }
 
 const withoutObject = ({ correct }: Purpose): string =>
