@@ -5,7 +5,7 @@ import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { isRefusal } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
-import { configMaps, pods } from '../../kube/objects.ts';
+import { configMaps, pods, type Pod } from '../../kube/objects.ts';
 import { createAgentPod } from '../agent-create.ts';
 import { writeNote, type Writer } from '../status.ts';
 import { settingsAt } from './desired/kept-settings.ts';
@@ -40,14 +40,22 @@ const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotS
  */
 async function createAgent(
   kube: Kube,
-  { pod, ifRefused, certificate }: Extract<SnapshotStep, { kind: 'CreateAgent' }>,
+  { pod, ifRefused, withoutPriority, certificate }: Extract<SnapshotStep, { kind: 'CreateAgent' }>,
 ): Promise<void> {
   const namespace = pod.metadata?.namespace ?? '';
   const identity = certificate === undefined ? undefined : await issueIdentity(kube, namespace, certificate);
-  const created = await createAgentPod(kube, pod).catch((error: unknown) => {
-    if (ifRefused === undefined || !isRefusal(error)) throw error;
-    return createAgentPod(kube, ifRefused);
-  });
+  const instead = (other: Pod | undefined, error: unknown): Promise<Pod> => {
+    if (other === undefined || !isRefusal(error)) throw error;
+    return createAgentPod(kube, other);
+  };
+  const created = await createAgentPod(kube, pod)
+    .catch((error: unknown) => instead(ifRefused, error))
+    .catch((error: unknown) =>
+      // A policy that demands a priority would hide the cause.
+      instead(withoutPriority, error).catch((last: unknown) => {
+        throw isRefusal(last) ? error : last;
+      }),
+    );
   if (identity !== undefined) await createIdentity(kube, created, identity);
 }
 

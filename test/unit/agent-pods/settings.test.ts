@@ -5,8 +5,18 @@ import { containersOf } from '../../../src/controllers/cluster/desired/container
 import { labels } from '../../../src/crd/labels.ts';
 import { KubeError } from '../../../src/errors.ts';
 import type { Pod } from '../../../src/kube/objects.ts';
-import { before, ofMembers, ofSnapshots, onlyAgent, operatorWith, podFor, podKinds } from '../../support/agent-pods.ts';
+import {
+  before,
+  ofMembers,
+  ofSnapshots,
+  onlyAgent,
+  operatorWith,
+  podFor,
+  podKinds,
+  type Working,
+} from '../../support/agent-pods.ts';
 import { destination, taskOf } from '../../support/snapshots.ts';
+import type { SpecChanges } from '../desired/example.ts';
 
 const azure = { 'azure.workload.identity/use': 'true' };
 const taint = (key: string) => ({ key, operator: 'Exists' });
@@ -69,6 +79,28 @@ describe.each(ofSnapshots)('%s', (kind) => {
       metadata: { labels: { app: 'shop-etcd', ...azure } },
       spec: { nodeSelector: { disk: 'fast' }, serviceAccountName: 'members' },
     });
+  });
+
+  async function refused(changes: SpecChanges, ...refusals: readonly string[]): Promise<Working> {
+    const working = await operatorWith(changes);
+    await before[kind](working);
+    for (const words of refusals)
+      working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Forbidden', words) });
+    await working.operator.pass();
+    return working;
+  }
+
+  test('does without the priority of members if its quota is only enough for them', async () => {
+    const pod = await onlyAgent(await refused(spec, 'exceeded quota', 'exceeded quota'));
+    expect([pod.spec?.priorityClassName, pod.spec?.nodeSelector]).toEqual([undefined, undefined]);
+  });
+
+  test.each([
+    ['of members does not hide the cause', spec, ['exceeded quota', 'exceeded quota', 'a priority is missing']],
+    ['for agents is not given up', { backup: { agent: { priorityClassName: 'low' } } }, ['exceeded quota']],
+  ])('the priority %s', async (_, changes, refusals) => {
+    const { ground } = await refused(changes, ...refusals);
+    expect((await ground.snapshot())?.status?.lastFailure?.message).toContain('exceeded quota');
   });
 });
 

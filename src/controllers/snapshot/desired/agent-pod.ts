@@ -9,6 +9,7 @@ import { annotations, labels } from '../../../crd/labels.ts';
 import type { ObjectMeta, Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { same } from '../../../values/same.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-container.ts';
 import { agentPod, type Standing } from '../../agent-pod.ts';
 import type { AgentSpec } from '../../agent-spec.ts';
@@ -32,6 +33,8 @@ export interface AgentPods {
   readonly pod: Pod;
   /** Policies that accept members probably accept this Pod. Absent if it would be the same. */
   readonly ifRefused?: Pod;
+  /** The quota for the PriorityClass of members can be just enough for them. Absent unless the priority is inherited. */
+  readonly withoutPriority?: Pod;
 }
 
 export function agentPods(input: AgentInput, work = agentWork(input)): AgentPods {
@@ -39,7 +42,17 @@ export function agentPods(input: AgentInput, work = agentWork(input)): AgentPods
   const podThat = (stands: Standing): Pod =>
     agentPod({ spec, metadata: podMetadata(input), work, pullSecrets: program.pullSecrets, stands });
   const [pod, ifRefused] = [podThat('Apart'), podThat('LikeMember')];
-  return same(pod, ifRefused) ? { pod } : { pod, ifRefused };
+  return withoutUndefined<AgentPods>({
+    pod,
+    ifRefused: same(pod, ifRefused) ? undefined : ifRefused,
+    withoutPriority: spec.backup?.agent?.priorityClassName === undefined ? withoutPriority(pod) : undefined,
+  });
+}
+
+function withoutPriority(pod: Pod): Pod | undefined {
+  if (pod.spec?.priorityClassName === undefined) return undefined;
+  const { priorityClassName: _, ...spec } = pod.spec;
+  return { ...pod, spec };
 }
 
 function podMetadata({ snapshot, name, content, task }: AgentInput): ObjectMeta {
