@@ -527,6 +527,7 @@ test/unit/schedule/plan.test.ts:
 test/unit/snapshot/come-back.test.ts:
   - an EtcdSnapshot that came back never saves a cluster
   - an EtcdSnapshot that came back never deletes its data
+  - a copy of an attempt never deletes the data of its original
 test/unit/snapshot/deletion.test.ts:
   - the data of snapshots outlives the namespace
   - the data of snapshots outlives the CRD

@@ -171,6 +171,16 @@ describe('beside a new cluster', () => {
     ]);
   });
 
+  test('nor does one with the status of an attempt delete what its original has completed since then', async () => {
+    await bringBack(withFinalizers(saved));
+    const conditions = saved.status?.conditions;
+    const patch = { metadata: {}, status: { conditions, incompleteLocation: saved.status?.location } };
+    await ground.others.patch(etcdSnapshots, at, patch, 'status');
+    ground.others.deleteBy(etcdSnapshots, at, 'Background');
+    await passes(1);
+    expect([await tasks(), await ground.snapshot()]).toEqual([[], undefined]);
+  });
+
   test('one that was backed up before it could begin is not taken either', async () => {
     await ground.create({ clusterName: 'later' });
     await passes(1);

@@ -42,9 +42,9 @@ export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   placeOf(snapshot) !== undefined;
 
 /** An EtcdSnapshot with another UID has stored the data. That one can still exist, also in another Kubernetes cluster. */
-export function isCopy({ metadata, status }: EtcdSnapshot): boolean {
-  const own = ownNames(status?.location?.manifest ?? '');
-  return own !== undefined && !own.endsWith(`_${(metadata?.uid ?? '').slice(0, 8)}_`);
+export function isCopy(snapshot: EtcdSnapshot): boolean {
+  const own = ownNames(placeOf(snapshot)?.manifest ?? '');
+  return own !== undefined && !own.endsWith(`_${(snapshot.metadata?.uid ?? '').slice(0, 8)}_`);
 }
 
 /** Also when it is over, because an older operator has kept no settings. Not the many snapshots of a schedule: its next run keeps them. */
