@@ -9,6 +9,7 @@ import { KubeError } from '../../errors.ts';
 import { isNamespaceEnding, orAbsent, orUnknown } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { condition, configMaps, definitions, namespaces, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
+import { milliseconds } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { agentContainer } from '../../agent/task.ts';
 import type { PassSources } from '../passes.ts';
@@ -27,6 +28,7 @@ import {
   isNewest,
   isOver,
   keepsSettingsLater,
+  limitMinutes,
 } from './assess/state.ts';
 
 export interface SnapshotSources extends PassSources {
@@ -76,11 +78,14 @@ async function observeForWork(
 /** In a namespace, before another Pod finds or deletes data. */
 const mostAgents = 8;
 
-async function mustWait(kube: Kube, { snapshot, agents, isSought }: ObservedSnapshot): Promise<boolean> {
+async function mustWait(kube: Kube, { snapshot, agents, isSought, now }: ObservedSnapshot): Promise<boolean> {
   if (agents.length > 0 || !(isSought ?? deletesData(snapshot))) return false;
   const namespace = snapshot.metadata?.namespace ?? '';
   const { items } = await kube.list(pods, { namespace, labels: { [labels.name]: agentAppName }, cached: true });
-  return items.filter((pod) => !isEnding(pod)).length >= mostAgents;
+  // A Pod that deletes data has no owner. It stays for ever if somebody removes the finalizer of its EtcdSnapshot.
+  const isRecent = ({ metadata }: Pod): boolean =>
+    now - milliseconds(metadata?.creationTimestamp ?? '') < limitMinutes * 60_000;
+  return items.filter((pod) => !isEnding(pod) && isRecent(pod)).length >= mostAgents;
 }
 
 type WithSettings = Pick<ObservedSnapshot, 'cluster' | 'keptSettings'>;

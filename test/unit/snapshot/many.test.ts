@@ -75,6 +75,17 @@ test('many deletions need one list and a few Pods at a time, and hold up no new 
   expect([items.map(({ metadata }) => metadata?.name), lists]).toEqual([[newest, 'today'], 1]);
 });
 
+test('Pods that stay after somebody has removed finalizers hold up no deletion for ever', async () => {
+  const [, last = '', ...others] = (await createComplete(10)).toReversed();
+  for (const name of others) ground.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
+  await operator.pass();
+  for (const name of others) ground.others.remove(etcdSnapshots, { ...at, name });
+  ground.others.deleteBy(etcdSnapshots, { ...at, name: last }, 'Background');
+  ground.now += 15 * 60_000;
+  await operator.pass();
+  expect((await ground.agents()).map((pod) => Object(taskOf(pod)).manifest)).toContain(last);
+});
+
 test('the newest snapshot stays, also if a newer one was there at the last deletion', async () => {
   const [first = '', second = '', third = ''] = await createComplete(3);
   ground.others.deleteBy(etcdSnapshots, { ...at, name: first }, 'Background');

@@ -51,6 +51,9 @@ export function isCopy(snapshot: EtcdSnapshot): boolean {
 export const keepsSettingsLater = ({ metadata, spec }: EtcdSnapshot): boolean =>
   spec.deletionPolicy === 'Delete' && metadata?.labels?.[labels.schedule] === undefined;
 
+/** For how long a Pod that finds or deletes data can exist. */
+export const limitMinutes = 15;
+
 /** The next attempt, from 1. */
 export const attemptOf = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;
 

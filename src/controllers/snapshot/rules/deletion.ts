@@ -5,7 +5,7 @@ import { hash } from '../../../values/hash.ts';
 import { attempt, beginAgent, remove, type Work } from './attempt.ts';
 import type { Keeps, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
-import { deletedAt, placeOf } from '../assess/state.ts';
+import { deletedAt, limitMinutes, placeOf } from '../assess/state.ts';
 
 export function deletion(o: ObservedSnapshot): SnapshotPlan {
   const { spec, status } = o.snapshot;
@@ -42,7 +42,7 @@ function workOf(o: ObservedSnapshot, location: Stored['location']): Work {
   const work: Work = {
     kind: 'Delete',
     content: hash(location),
-    limitMinutes: 15,
+    limitMinutes,
     reason: 'DeletingSnapshot',
     doing: 'An agent deletes the data from the store.',
     done: ({ warning = '' }) => release(o, 'DeletingSnapshot', `The data is deleted from the store. ${warning}`.trim()),

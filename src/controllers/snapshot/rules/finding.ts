@@ -6,6 +6,7 @@ import { originOf, type Origin } from '../../../crd/origin.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { limitMinutes } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
 import { attempt, beginAgent, remove, waiting, type Work } from './attempt.ts';
@@ -63,7 +64,7 @@ function workOf(o: ObservedSnapshot, task: FindTask): Work {
   const work: Work = {
     kind: 'Find',
     content: hash(task),
-    limitMinutes: 15,
+    limitMinutes,
     reason: 'FindingSnapshot',
     doing: `${cameBack} An agent looks for its data in the store.`,
     done({ manifest, manifestName }) {
