@@ -84,9 +84,8 @@ export const availability = (status: EtcdClusterStatus | undefined): Condition |
 export const isLaterOutage = (status: EtcdClusterStatus | undefined, acceptedAt: number): boolean =>
   isNewsTo(acceptedAt, milliseconds(availability(status)?.lastTransitionTime ?? ''));
 
-/** Survivors that possibly came back after a person has chosen another one. They can have more data. `since`: of these lists. */
+/** Survivors that possibly came back after a person has chosen another one, or has given them up. They can have more data. `since`: of these lists. */
 export function overlooked(left: DataLeft, asked: RecoveryAsked, since: number, acceptedAt: number): readonly string[] {
-  const { survivor, givenUp = [] } = asked;
-  if (survivor === undefined || !isNewsTo(acceptedAt, since)) return [];
-  return left.survivors.filter((name) => name !== survivor && !givenUp.includes(name));
+  const chosen = candidates(left, asked);
+  return isNewsTo(acceptedAt, since) ? left.survivors.filter((name) => !chosen.includes(name)) : [];
 }

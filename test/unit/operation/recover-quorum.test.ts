@@ -144,6 +144,7 @@ describe('one that has waited for a minute', () => {
       'refused NotRecovered',
       { survivor: 'c' },
     ],
+    ['after a member that it gives up has come back', { quorumLoss: two }, 'refused NotRecovered', { givenUp: ['d'] }],
   ])('%s', (_, status, says, asked = {}) => {
     expectProgress(progress({ clusterID: 'cafe', ...status }, asked, at(0)), says);
   });

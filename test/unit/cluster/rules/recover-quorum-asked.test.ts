@@ -85,3 +85,11 @@ test.each<[string, Task, Modifier, string | undefined]>([
 ])('the choice of a survivor %s', (_, asked, status, operation) => {
   expect(begins([asked], twoOfFive, status)).toBe(operation);
 });
+
+test.each<[string, Modifier, string | undefined]>([
+  ['counts if the person knew that it has data', reported(40, 'c', 'd'), 'without'],
+  ['does not count if it has come back since', reported(20, 'c', 'd'), undefined],
+  ['does not count if it comes back now', reported(40, 'c'), undefined],
+])('giving a member up %s', (_, status, operation) => {
+  expect(begins([task('without', 30, { givenUp: [nameOf('d')] })], twoOfFive, status)).toBe(operation);
+});
