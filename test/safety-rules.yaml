@@ -23,6 +23,7 @@ test/unit/agent/find-snapshot.test.ts:
   - a lost cluster is not restored from an empty one with its name
   - an older snapshot does not replace the newest one that cannot be read
   - manifests that cannot be read do not hide that the newest snapshot is empty
+  - a manifest that an outage has kept back is read again
 test/unit/agent/raft-log.test.ts:
   - a learner votes before it starts alone
 test/unit/agent/remove-snapshot.test.ts:

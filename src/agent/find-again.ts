@@ -31,7 +31,10 @@ async function theOnly(task: FindTask, store: Store): Promise<string> {
 async function withoutList(task: FindTask, store: Store, refused: StoreError): Promise<string> {
   if (task.manifest === undefined) throw refused;
   const rejected = await tryManifest(rejectedName(task.manifest), store);
-  if (rejected === undefined || rejected instanceof StoreError) return task.manifest;
+  if (rejected instanceof StoreError && rejected.code !== 'Refused') throw rejected;
+  const isMissing = rejected instanceof Failure && rejected.reason === 'SnapshotNotFound';
+  // Without the right to list, S3 and Google refuse an object that does not exist.
+  if (isMissing || rejected instanceof StoreError) return task.manifest;
   throw notFound(task);
 }
 

@@ -29,13 +29,13 @@ export async function readManifest(name: string, store: Store): Promise<Manifest
     : new Failure('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
 }
 
-/** Undefined: the manifest is damaged or gone, so this is no snapshot. An error: this is possibly a good snapshot. */
+/** Undefined: the manifest is damaged, so this is no snapshot. An error: this is possibly a good snapshot. A proxy can also say 404. */
 export async function tryManifest(name: string, store: Store): Promise<Manifest | StoreError | Failure | undefined> {
   try {
     return await readManifest(name, store);
   } catch (error) {
     if (error instanceof StoreError) return error;
-    if (error instanceof Failure) return error.reason === 'SnapshotTooNew' ? error : undefined;
+    if (error instanceof Failure) return error.reason === 'SnapshotDamaged' ? undefined : error;
     throw error;
   }
 }

@@ -29,7 +29,7 @@ export async function newestSnapshot(folder: string, store: Store): Promise<Foun
     throw new Failure('SnapshotNotFound', `The store has no good snapshot under ${folder}. ${hint}`);
   }
   if ('error' in newest) throw whyUnread(newest);
-  await refuseDoubtful(newest, candidates, store);
+  await refuseDoubtful(newest, candidates);
   return newest;
 }
 
@@ -50,8 +50,17 @@ async function* candidatesIn(
     return manifest !== undefined && isGood(manifestName, manifest) ? [{ manifest, manifestName }] : [];
   };
   const names = manifestsIn([...sizes.keys()]);
+  let readable: string | undefined;
   for (let at = 0; at < names.length; at += readsAtOnce) {
-    yield* (await Promise.all(names.slice(at, at + readsAtOnce).map(read))).flat();
+    const readAll = async () => (await Promise.all(names.slice(at, at + readsAtOnce).map(read))).flat();
+    const found = await readAll();
+    readable ??= found.find((each) => 'manifest' in each)?.manifestName;
+    if (readable === undefined || !found.some(isOutage)) yield* found;
+    else {
+      // Throws if the whole store is still away. If it is back, only what fails again has a fault of its own.
+      await readManifest(readable, store);
+      yield* await readAll();
+    }
   }
 }
 
@@ -61,13 +70,11 @@ const whyUnread = ({ manifestName, error }: Unread): Error =>
     : error;
 
 /** A lost cluster is often created again first, but empty. The status has room for 200 characters. */
-async function refuseDoubtful(newest: Found, older: AsyncIterable<Found | Unread>, store: Store): Promise<void> {
+async function refuseDoubtful(newest: Found, older: AsyncIterable<Found | Unread>): Promise<void> {
   const beginning = `The newest snapshot has revision ${newest.manifest.revision}, but`;
   let unread: Unread | undefined;
   for await (const each of older) {
     if ('error' in each) {
-      // Throws if the whole store is away: the next attempt can then read this manifest.
-      if (isOutage(each.error)) await readManifest(newest.manifestName, store);
       unread ??= each;
     } else if (withMoreHistory([newest, each].map(historyOf)) !== undefined) {
       const other = `${each.manifestName} of another etcd cluster has revision ${each.manifest.revision}`;
@@ -79,7 +86,8 @@ async function refuseDoubtful(newest: Found, older: AsyncIterable<Found | Unread
   }
 }
 
-const isOutage = (error: Error): boolean => error instanceof StoreError && error.code === 'Unreachable';
+const isOutage = (read: Found | Unread): boolean =>
+  'error' in read && read.error instanceof StoreError && read.error.code === 'Unreachable';
 
 const historyOf = ({ manifest: { cluster, revision } }: Found) => ({ clusterID: cluster.id, revision });
 

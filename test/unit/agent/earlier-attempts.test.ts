@@ -50,6 +50,12 @@ test.each(['Refused', 'Unreachable'] as const)('a snapshot whose manifest is %s 
   expect(store.changes.filter((change) => change.startsWith('delete'))).toEqual([]);
 });
 
+test('a snapshot stays whose manifest is in the list, but is not found', async () => {
+  await take({});
+  expect(await take({ read: (name) => (name === manifest ? 'NotFound' : undefined) }, later)).toMatchObject(second);
+  expect(store.changes.filter((change) => change.startsWith('delete'))).toEqual([]);
+});
+
 test.each(['', '{"format":1}'])('the manifest %j is rubbish, with its data', async (content) => {
   await take({});
   store.objects.set(manifest, Buffer.from(content));

@@ -6,6 +6,7 @@ import type { FindTask } from '../../../src/agent/task.ts';
 import { StoreError } from '../../../src/errors.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
 import { manifest } from '../../support/snapshots.ts';
+import { withFaults } from '../../support/store-faults.ts';
 
 const byName: FindTask = {
   kind: 'Find',
@@ -84,4 +85,10 @@ test('a store that refuses deletions has both names of a rejected snapshot, and 
   expect(await outcome(noted, store)).toBe('SnapshotNotFound');
   store.list = () => Promise.reject(new StoreError('Refused', 'Access Denied'));
   expect(await outcome(noted, store)).toBe('SnapshotNotFound');
+});
+
+test('without the right to list, an outage does not hide that a snapshot was rejected', async () => {
+  const read = (name: string) => (name.includes('.rejected') ? 'Unreachable' : undefined);
+  const store = withFaults(storeWith([own, `${own}.rejected`]), { list: 'Refused', read });
+  expect(await findAgain(noted, store).catch(answerTo)).toMatchObject({ reason: 'StoreUnreachable' });
 });

@@ -88,6 +88,7 @@ describe('with a manifest that cannot be read', () => {
   test.each([
     ['Refused', 'StoreRefused'],
     ['Unreachable', 'StoreUnreachable'],
+    ['NotFound', 'SnapshotNotFound'],
   ] as const)('never an older one, if the newest is %s', async (code, reason) => {
     expect(await newest(only(last, code))).toMatchObject({ reason });
   });
@@ -101,6 +102,13 @@ describe('with a manifest that cannot be read', () => {
     let reads = 0;
     const read = () => ((reads += 1) > 1 ? 'Unreachable' : undefined);
     expect(await newest({ read })).toMatchObject({ reason: 'StoreUnreachable' });
+  });
+
+  test('none if it has more history, and the store was only away for a while', async () => {
+    add(old, { cluster: { ...example.cluster, id: 'beef' }, revision: '5000' });
+    let reads = 0;
+    const read = () => ((reads += 1) === 2 ? 'Unreachable' : undefined);
+    expect(await newest({ read })).toMatchObject({ reason: 'SnapshotUnclear' });
   });
 
   test('none if a still older one has more history', async () => {
