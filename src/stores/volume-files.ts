@@ -3,8 +3,10 @@ import type { Stats } from 'node:fs';
 import { chmod, chown, mkdir, open, stat, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
+const unknownCall = ['ENOTSUP', 'ENOSYS', 'EINVAL'];
+
 /** How file systems say that they can't do something at all. */
-export const unsupported: readonly string[] = ['ENOTSUP', 'ENOSYS', 'EINVAL', 'EPERM', 'EACCES'];
+export const unsupported: readonly string[] = [...unknownCall, 'EPERM', 'EACCES'];
 
 export const codeOf = (error: unknown): string => String(Object(error).code);
 
@@ -36,7 +38,8 @@ export async function createFile(path: string, body: AsyncIterable<Uint8Array>):
     await using file = created;
     await share(path, around.gid, mode);
     await file.writeFile(body);
-    await file.sync().catch(ifCode(unsupported, undefined));
+    // A share can send the data only now, so a refusal means that it does not have it.
+    await file.sync().catch(ifCode(unknownCall, undefined));
   } catch (error) {
     await unlink(path).catch(() => undefined);
     throw error;

@@ -94,6 +94,8 @@ test.each<[Refused, string]>([
   [{ fsync: 'EIO' }, 'Unreachable'],
   [{ fsync: 'ENOSPC' }, 'Refused'],
   [{ fsync: 'EFBIG' }, 'Refused'],
+  [{ fsync: 'EACCES' }, 'Refused'],
+  [{ fsync: 'EPERM' }, 'Refused'],
   [{ link: 'EIO', rename: 'EIO' }, 'Unreachable'],
 ])('a write with the fault %j leaves nothing, and is %s', async (refused, code) => {
   const volume = await newVolume();
