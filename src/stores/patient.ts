@@ -94,6 +94,8 @@ export class PatientStore implements Store {
         this.#hasAnswered = true;
         return answer;
       } catch (error) {
+        // After an early answer, the request would go on sending from a buffer that gets the next part.
+        watch.end();
         await tries.failed(error, this.#outageMsOf(error));
       }
     }

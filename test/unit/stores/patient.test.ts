@@ -69,6 +69,17 @@ describe('a write', () => {
   });
 });
 
+test('a request that has failed is ended, so it sends nothing of a buffer that is filled again', async () => {
+  const signals: AbortSignal[] = [];
+  const store = storeWith({
+    delete: async (_, signal) => {
+      if (signals.push(signal) === 1) throw new Error('an early answer');
+    },
+  });
+  await store.delete('a');
+  expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
+});
+
 describe('a read', () => {
   test('ends if it never gets beyond one byte', async () => {
     const read: Client['read'] = async () => ({ start: 0, size: 4, version: 'v', body: bytesOf('t') });
