@@ -1,6 +1,7 @@
 // The connection to a bucket of S3: keys or cloud identity, CA, proxy and region. Each request is one try.
 import type { AgentOptions } from 'node:https';
 import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { getCACertificates } from 'node:tls';
 import { S3Client, type $Command, type S3ClientConfig, type S3ClientResolvedConfig } from '@aws-sdk/client-s3';
 import type { ServiceInputTypes, ServiceOutputTypes } from '@aws-sdk/client-s3';
@@ -126,6 +127,7 @@ function cloudIdentity(region: string, ca: string | undefined, silenceMs: number
 }
 
 type Request = Parameters<NodeHttpHandler['handle']>[0];
+type Response = Awaited<ReturnType<NodeHttpHandler['handle']>>['response'];
 type Options = Parameters<NodeHttpHandler['handle']>[1];
 
 /** Sends each request on the way that its host needs. */
@@ -153,14 +155,9 @@ class Handler extends NodeHttpHandler {
       .catch((cause: unknown) => {
         throw new ConnectionError(request.hostname, cause);
       });
-    // The library would read it as an empty list.
-    const isPage = response.statusCode === 200 && response.headers['content-type']?.startsWith('text/html');
-    if (isPage !== true || request.query?.['prefix'] === undefined) return { response };
-    response.body.destroy();
-    throw new StoreError(
-      'Refused',
-      'The answer is a web page. `s3.endpoint` must have the address and port of the API',
-    );
+    if (response.statusCode === 200 && request.query?.['prefix'] !== undefined)
+      response.body = await listIn(response, request);
+    return { response };
   }
 
   #handlerFor({ protocol, hostname, port }: Request): NodeHttpHandler {
@@ -173,6 +170,20 @@ class Handler extends NodeHttpHandler {
     }
     return handler;
   }
+}
+
+/** The library would read a web page, or no body at all, as a last page without objects. */
+async function listIn(response: Response, { query }: Request): Promise<Readable> {
+  const body = await buffer(response.body);
+  if (response.headers['content-type']?.startsWith('text/html') === true)
+    throw new StoreError(
+      'Refused',
+      'The answer is a web page. `s3.endpoint` must have the address and port of the API',
+    );
+  // A store can have nothing to say about unfinished uploads.
+  if (body.length === 0 && query?.['uploads'] === undefined)
+    throw new StoreError('Unreachable', 'The answer broke off before the list');
+  return Readable.from([body]);
 }
 
 function* slicesOf(body: Uint8Array, alive: () => void): Generator<Uint8Array> {

@@ -133,6 +133,18 @@ export function outagesContract(name: string, prepare: () => Promise<FaultyGroun
       });
     });
 
+    test.each<[string, Fault]>([
+      ['ends at once', { after: 0, next: 'end' }],
+      ['ends early', { after: 60, next: 'end' }],
+      ['ends in its first entry', { after: 330, next: 'end' }],
+      ['is empty', { status: 200 }],
+      ['is a web page', { status: 200, headers: { 'content-type': 'text/html' }, body: '<html><p>Later</p></html>' }],
+    ])('a list is whole or fails, if an answer %s', async (_, fault) => {
+      proxy.fault = times(1, always, fault);
+      const listed = await store.list('stored/').catch(() => store.list('stored/'));
+      expect(listed).toEqual([{ name: 'stored/db', size }]);
+    });
+
     const calls: [string, (store: Store) => Promise<unknown>][] = [
       ['a list', (store) => store.list('stored/')],
       ['a deletion', (store) => store.delete('absent')],
