@@ -41,7 +41,17 @@ function ofNode(options: TokenCredentialOptions): TokenCredential {
   return new ManagedIdentityCredential({ ...options, ...(clientId ? { clientId } : {}), agent: new Agent() });
 }
 
-export function tokenFailure(error: NoToken): Failure {
+/** Of a failed request for the addresses of a tenant, the library keeps only a code in its message. */
+export const tokenFailure = (error: NoToken): Failure =>
+  error.message.startsWith('endpoints_resolution_error') ? noTenant : failureOfRequest(error);
+
+const noTenant: Failure = {
+  code: 'Unreachable',
+  words: 'Azure gives no token: its login service cannot be reached, or does not know the tenant',
+  advice: 'Check HTTPS_PROXY and AZURE_TENANT_ID',
+};
+
+function failureOfRequest(error: NoToken): Failure {
   const { status, errorCode, errorMessage }: { status?: number; errorCode?: string; errorMessage?: string } = Object(
     Object(error.cause).cause,
   );

@@ -113,6 +113,23 @@ describe.each(Object.entries(identities))('the identity %s', (_, serve) => {
   });
 });
 
+describe('the first request of a workload, which asks where its tenant gives tokens', () => {
+  test.each<Fault>([{ status: 503 }, 'reset'])('is repeated after %j', async (fault) => {
+    const [answer, faults] = [identities['of the workload']().fault, [fault, fault]];
+    authority.fault = (seen) => faults.pop() ?? answer(seen);
+    await deleteAsIdentity();
+    expect([faults.length, store.seen.length]).toEqual([0, 1]);
+  });
+
+  test('leads to the proxy if it never gets through', async () => {
+    identities['of the workload']().fault = () => 'reset';
+    await expect(deleteAsIdentity(shortPatience)).rejects.toMatchObject({
+      code: 'Unreachable',
+      message: expect.stringContaining('HTTPS_PROXY'),
+    });
+  });
+});
+
 test('AZURE_CLIENT_ID chooses among the identities of the node', async () => {
   identities['of the node']();
   await deleteAsIdentity();
