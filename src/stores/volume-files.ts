@@ -1,5 +1,4 @@
 // Creates files and folders on a volume, so that they survive a power cut, and so that an agent with another user can use them.
-import type { Stats } from 'node:fs';
 import { chmod, chown, mkdir, open, stat, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
@@ -24,7 +23,7 @@ export async function createFolders(root: string, folder: string): Promise<void>
   await createFolders(root, dirname(folder));
   const around = await stat(dirname(folder));
   // The bits setgid and sticky are passed on.
-  const mode = (isForAll(around) ? 0o777 : 0o770) | (around.mode & 0o3000);
+  const mode = 0o770 | (around.mode & 0o3000);
   const isNew = await mkdir(folder, mode).then(() => true, ifCode(['EEXIST'], false));
   if (isNew) await share(folder, around.gid, mode);
 }
@@ -32,7 +31,8 @@ export async function createFolders(root: string, folder: string): Promise<void>
 /** Throws EEXIST if the name is taken. After any other error, the file is gone. */
 export async function createFile(path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
   const around = await stat(dirname(path));
-  const mode = isForAll(around) ? 0o644 : 0o640;
+  // Also in a folder that is open to all users: a snapshot has all secrets of its cluster.
+  const mode = 0o640;
   const created = await open(path, 'wx', mode);
   try {
     await using file = created;
@@ -45,9 +45,6 @@ export async function createFile(path: string, body: AsyncIterable<Uint8Array>):
     throw error;
   }
 }
-
-/** Who can write to a folder can use what the agent creates there. Nobody else can: a snapshot has all secrets of its cluster. */
-const isForAll = (folder: Stats): boolean => (folder.mode & 0o002) !== 0;
 
 /** The umask has taken bits from the mode. Many shares have one owner and one mode for all files, and refuse both calls. */
 async function share(path: string, group: number, mode: number): Promise<void> {

@@ -109,7 +109,6 @@ test.each<[Refused, string]>([
   const write: Step = ['write', 'prod/etcd/db', 'text'];
 
   test.each<[string, number, number[]]>([
-    ['all users', 0o777, []],
     ['a group, as fsGroup makes it', 0o2770, [5000]],
     ['a group, without the bit setgid', 0o770, [5000]],
   ])('if it is for %s, a later agent with another user reads, writes and deletes', async (_, mode, groups) => {
@@ -125,8 +124,8 @@ test.each<[Refused, string]>([
     expect(await results({ volume, user: { ...agent, groups }, steps })).toEqual(expected);
   });
 
-  test('users who can only read the volume can read no snapshot', async () => {
-    const volume = await newVolume(0o2775, agent.gid);
+  test('users outside of the group can read no snapshot, also on a volume that is open to all', async () => {
+    const volume = await newVolume(0o777, agent.gid);
     await results({ volume, user: agent, steps: [write] });
     const modes = await Promise.all(
       ['prod', 'prod/etcd/db'].map(async (name) => (await stat(join(volume, name))).mode),
