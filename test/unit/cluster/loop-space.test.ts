@@ -121,7 +121,7 @@ describe('an EtcdOperation', () => {
     expect((await ground.cluster()).status?.leader).toBe(next);
   });
 
-  test('that cannot begin never begins', async () => {
+  test('waits while the cluster is paused, and begins afterwards', async () => {
     const ground = new Ground();
     await settled(ground, { size: 3 });
     await edit(ground, { paused: true });
@@ -129,12 +129,11 @@ describe('an EtcdOperation', () => {
     await untilTrue(ground, controllers, async () => (await ground.cluster()).status?.phase === 'Paused');
     await ask(ground, 'now', { type: 'Defragment' });
     const result = async () => (await operationOf(ground, 'now'))?.status?.result;
-    await untilTrue(ground, controllers, async () => (await result()) === 'Refused');
+    const defragmented = async () => (await ground.cluster()).status?.members?.[0]?.defragmentedTime;
+    await untilTrue(ground, controllers, async () => (await operationOf(ground, 'now'))?.status !== undefined);
+    expect([await result(), await defragmented()]).toEqual([undefined, undefined]);
     await edit(ground, { paused: false });
-    await untilTrue(ground, controllers, () => isSettled(ground));
-    expect([await result(), (await ground.cluster()).status?.members?.[0]?.defragmentedTime]).toEqual([
-      'Refused',
-      undefined,
-    ]);
+    await untilTrue(ground, controllers, async () => (await result()) === 'Succeeded');
+    expect(await defragmented()).toBeDefined();
   });
 });

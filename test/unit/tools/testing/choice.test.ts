@@ -77,6 +77,8 @@ describe('npm test', () => {
       'corrupt-two-of-three',
       'restore-elsewhere',
       'snapshot-in-s3',
+      'snapshots-come-back',
+      'policies-agents',
       'monitoring',
       'operator-frozen',
       'operator-upgrade',
