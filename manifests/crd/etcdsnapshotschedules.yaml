@@ -225,8 +225,9 @@ spec:
                             s3:
                               description: A bucket of Amazon S3, or of another store with the same API.
                               x-kubernetes-validations:
-                                - rule: "!has(self.kmsKeyID) || (has(self.encryption) && self.encryption != 'AES256')"
+                                - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.kmsKeyID) || (has(self.encryption) && self.encryption != 'AES256'))
                                   message: kmsKeyID needs encryption aws:kms or aws:kms:dsse
+                                  optionalOldSelf: true
                               type: object
                               properties:
                                 bucket:

@@ -59,10 +59,10 @@ const s3Fields = {
 
 const s3 = object('A bucket of Amazon S3, or of another store with the same API.', s3Fields, {
   rules: [
-    {
+    unlessStored({
       rule: "!has(self.kmsKeyID) || (has(self.encryption) && self.encryption != 'AES256')",
       message: messages.kmsKeyEncryption,
-    },
+    }),
   ],
 });
 
