@@ -96,7 +96,7 @@ describe('the ServiceAccount', () => {
     ['etcdoperator.dev/etcdclusters', ['get', 'list', 'watch', 'patch']],
     ['etcdoperator.dev/etcdclusters/status', ['patch']],
     ['etcdoperator.dev/etcdclusters/finalizers', ['update']],
-    ['etcdoperator.dev/etcdoperations', ['get', 'list', 'watch', 'delete']],
+    ['etcdoperator.dev/etcdoperations', ['get', 'list', 'watch', 'patch', 'delete']],
     ['etcdoperator.dev/etcdoperations/status', ['patch']],
     ['etcdoperator.dev/etcdsnapshots', ['get', 'list', 'watch', 'create', 'patch', 'delete']],
     ['etcdoperator.dev/etcdsnapshots/status', ['patch']],
