@@ -1,6 +1,7 @@
 // Reads and writes manifests. What a store has under such a name can be anything: cut short, edited, or replaced by another file.
 import { StoreError } from '../errors.ts';
 import type { Store } from '../stores/store.ts';
+import { jsonIn } from '../values/json.ts';
 import { Failure } from './failure.ts';
 import type { Manifest } from './task.ts';
 
@@ -22,7 +23,7 @@ export async function readManifest(name: string, store: Store): Promise<Manifest
     if (!(error instanceof StoreError) || error.code !== 'NotFound') throw error;
     throw new Failure('SnapshotNotFound', `The store has no manifest ${name}.`, { cause: error });
   });
-  const value = parsed(content);
+  const value = jsonIn(content);
   if (isManifest(value)) return value;
   throw Object(value).format > 1
     ? new Failure('SnapshotTooNew', `A newer operator has written ${name}. Upgrade this operator first.`)
@@ -52,14 +53,6 @@ async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<string> {
     if (size > mostBytes) break;
   }
   return new TextDecoder().decode(Buffer.concat(pieces));
-}
-
-function parsed(content: string): unknown {
-  try {
-    return JSON.parse(content);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Checks the fields that a restore needs. */

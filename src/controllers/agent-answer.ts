@@ -1,5 +1,6 @@
 // Reads what an agent wrote. Pure.
 import type { Answer } from '../agent/task.ts';
+import { jsonIn } from '../values/json.ts';
 
 /** `message`: the termination message. Undefined if the agent has not answered. */
 export const answerIn = (message: string | undefined): Answer | undefined => parsed(message, isAnswer);
@@ -8,10 +9,6 @@ const isAnswer = (value: object): value is Answer => 'ok' in value;
 
 /** Undefined if the text is no JSON, or something else. */
 export function parsed<T>(text: string | undefined, is: (value: object) => value is T & object): T | undefined {
-  try {
-    const value: unknown = JSON.parse(text ?? '');
-    return typeof value === 'object' && value !== null && is(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = jsonIn(text);
+  return typeof value === 'object' && value !== null && is(value) ? value : undefined;
 }

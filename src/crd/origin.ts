@@ -4,6 +4,7 @@
 import type { KubeObject } from '../kube/objects.ts';
 import { same } from '../values/same.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
+import { jsonIn } from '../values/json.ts';
 import type { Destination } from './destination.ts';
 import type { EtcdSnapshot } from './etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from './etcdsnapshotschedule.ts';
@@ -59,13 +60,7 @@ function originIn({ namespace = '', name, uid, location }: Readonly<Record<strin
 }
 
 /** People can write anything into an annotation. */
-function parsed(text = '{}'): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(text));
-  } catch {
-    return {};
-  }
-}
+const parsed = (text: string | undefined): Readonly<Record<string, unknown>> => Object(jsonIn(text));
 
 type Reported = KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } | undefined };
 

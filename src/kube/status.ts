@@ -1,5 +1,6 @@
 // Converts refusals of the API server and broken connections to KubeErrors, with the request and the text of the server.
 import { KubeError, type KubeCode } from '../errors.ts';
+import { jsonIn } from '../values/json.ts';
 
 /** The part that we read of a Status object. Every refusal has one. */
 interface Status {
@@ -79,10 +80,6 @@ const isTooLarge = ({ reason }: Cause): boolean => reason === 'ResourceVersionTo
 const lasting = ['failed to create typed patch object', 'more than one PodDisruptionBudget'];
 
 function parseStatus(body: string): Status {
-  try {
-    const parsed: unknown = JSON.parse(body);
-    return typeof parsed === 'object' && parsed !== null ? parsed : {};
-  } catch {
-    return {};
-  }
+  const parsed = jsonIn(body);
+  return typeof parsed === 'object' && parsed !== null ? parsed : {};
 }

@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { Storage } from '@google-cloud/storage';
 import { gaxios } from 'google-auth-library';
 import type { Destination } from '../crd/destination.ts';
+import { jsonIn } from '../values/json.ts';
 import { extentOf, type Client } from './client.ts';
 import type { Failure } from './failures.ts';
 import { authorization, projectId, readAccount, tokenFailure } from './gcs-identity.ts';
@@ -95,17 +96,9 @@ interface Refusal {
 
 /** The store explains in JSON, or in plain text for a download. */
 function errorOf(status: number, body: unknown): Error {
-  const { error }: Refusal = Object(typeof body === 'string' ? parsed(body) : body);
+  const { error }: Refusal = Object(typeof body === 'string' ? jsonIn(body) : body);
   const message = error?.message ?? (typeof body === 'string' ? body : '');
   return Object.assign(new Error(message), { status, reason: error?.errors?.[0]?.reason });
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 function failureOf(error: unknown): Failure {
