@@ -143,6 +143,7 @@ test/unit/cluster/loop-restore-in-place.test.ts:
   - a restore in place waits for a valid spec
 test/unit/cluster/loop-restore-waits.test.ts:
   - a cluster does not start with an older snapshot while a newer one is being found
+  - a cluster does not start with an older snapshot while newer ones are still coming back
 test/unit/cluster/loop-restore.test.ts:
   - a cluster that waits for its snapshot does not start empty
 test/unit/cluster/loop-set-back.test.ts:

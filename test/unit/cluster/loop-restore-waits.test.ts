@@ -5,7 +5,7 @@ import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../../src
 import { labels } from '../../../src/crd/labels.ts';
 import type { Restore } from '../../../src/crd/restore.ts';
 import type { Condition } from '../../../src/crd/status.ts';
-import { claims } from '../../../src/kube/objects.ts';
+import { claims, pods } from '../../../src/kube/objects.ts';
 import { found } from '../../support/from-snapshot.ts';
 import { settled } from '../../support/lifecycle.ts';
 import { untilSettled, untilTrue } from '../../support/loop-end.ts';
@@ -113,6 +113,34 @@ describe('a new cluster', () => {
     expect(await planAfter(ground, operator, 6)).toBe('Wait WaitingForSource');
     await report(ground, { result: 'Failed' });
     await untilSettled(ground, operator);
+  });
+
+  /** A run of the schedule with data from this time, whose EtcdSnapshot is created now. */
+  async function createRun(ground: Ground, name: string, startTime: string): Promise<void> {
+    const metadata = { ...at, name, labels: { [labels.schedule]: 'nightly' } };
+    await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
+    const location = { ...found.location, manifest: name };
+    const patch = { metadata: {}, status: { ...complete, location, startTime, completionTime: startTime } };
+    await ground.others.patch(etcdSnapshots, metadata, patch, 'status');
+  }
+
+  test('waits while a tool brings the snapshots of its schedule back, the oldest first', async () => {
+    const ground = await created(bySchedule);
+    const operator = new Operator(ground);
+    for (const day of ['28', '29', '30']) {
+      await createRun(ground, `nightly-202512${day}-0200`, `2025-12-${day}T02:00:00Z`);
+      expect(await planAfter(ground, operator, 0.9)).toBe('Wait WaitingForSource');
+    }
+    const restoring = async () => JSON.stringify((await ground.others.list(pods, { namespace: at.namespace })).items);
+    await untilTrue(ground, operator, async () => (await restoring()).includes('nightly-'));
+    expect(await restoring()).toContain('nightly-20251230-0200');
+  });
+
+  test('does not wait after a snapshot that its schedule has just taken', async () => {
+    const ground = await created(bySchedule);
+    await createRun(ground, 'nightly-20260101-0000', time);
+    await planAfter(ground, new Operator(ground), 0);
+    expect((await ground.others.list(claims, {})).items).toHaveLength(1);
   });
 
   test.each([

@@ -262,6 +262,6 @@ async function findSource(kube: Kube, namespace: string, restore: Restore, now: 
   return fromSnapshots(kube, now, {
     scope: { namespace, labels: { [labels.schedule]: name } },
     about: schedule?.status?.lastSnapshot,
-    answer: (snapshots) => sourceOfSchedule(snapshots, schedule),
+    answer: (snapshots) => sourceOfSchedule(snapshots, schedule, now),
   });
 }

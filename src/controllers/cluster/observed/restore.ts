@@ -34,7 +34,7 @@ export interface RestoreSource {
   readonly isLastResortOld?: true;
 }
 
-/** An EtcdSnapshot that is not complete, or a schedule before its first snapshot. */
+/** An EtcdSnapshot that is not complete, a schedule before its first snapshot, or EtcdSnapshots that are still coming back. */
 export interface Awaited {
   /** In words. */
   readonly object: string;
@@ -80,6 +80,7 @@ function awaitedOf(snapshot: EtcdSnapshot): Awaited {
 export function sourceOfSchedule(
   snapshots: readonly EtcdSnapshot[],
   schedule: EtcdSnapshotSchedule | undefined,
+  now: number,
 ): Source {
   const open = snapshots.filter(
     ({ metadata, status }) => (status?.result ?? metadata?.deletionTimestamp) === undefined,
@@ -88,10 +89,22 @@ export function sourceOfSchedule(
   const newest = goodOnes(snapshots)[0]?.metadata?.name ?? '';
   const newer = open.find((each) => (each.metadata?.name ?? '') > newest && isSought(each, { schedule }));
   if (newer !== undefined) return { awaited: awaitedOf(newer) };
+  if (snapshots.some((each) => isJustBack(each, now))) return { awaited: { object: comingBack } };
   const best = newestGood(snapshots);
   if ((best.location ?? best.unclear) !== undefined) return best;
   const [running] = open;
   return running === undefined ? nextRunOf(schedule) : { awaited: awaitedOf(running) };
+}
+
+/** A backup tool creates one object after another, mostly the oldest first, and nothing says which one is the last. */
+const quietMs = 60_000;
+const comingBack = 'the return of the EtcdSnapshots from a backup';
+
+/** Data that is older than its EtcdSnapshot also shows one that came back with its status. */
+function isJustBack(snapshot: EtcdSnapshot, now: number): boolean {
+  const createdAt = milliseconds(snapshot.metadata?.creationTimestamp ?? '');
+  const isBack = isNotedAsSought(snapshot) || milliseconds(snapshot.status?.completionTime ?? '') < createdAt;
+  return isBack && now - createdAt < quietMs;
 }
 
 function nextRunOf(schedule: EtcdSnapshotSchedule | undefined): Source {
