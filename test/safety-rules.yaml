@@ -336,6 +336,7 @@ test/unit/cluster/rules/recover-quorum-asked.test.ts:
   - an operation that has waited gives up no member in a later outage
   - a survivor that was chosen does not replace a member that has come back since
   - a member that was given up and has come back since is not left out
+  - a survivor that was chosen does not replace members that have accepted writes since
 test/unit/cluster/rules/recover-quorum.test.ts:
   - a member that can come back is given up only by name
   - members that are a quorum are never given up

@@ -8,12 +8,19 @@ import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { whyDataGone } from './data.ts';
 import { hasStarted, isFormer } from './identity.ts';
-import { isOnDeadNode, presumedVoters } from './members.ts';
+import { answerOf, isOnDeadNode, presumedVoters } from './members.ts';
 
 /** By facts only. However long a member is down, this changes nothing. */
 export function dataLeft(o: Observed): DataLeft {
   const left = { ...ofMembers(o), ...(isLeaderless(o) ? { leaderless: true } : {}) };
   return left.survivors.length + left.away.length > 0 ? left : withoutUndefined({ ...left, oldPVC: oldPVC(o) });
+}
+
+/** A survivor has committed more than the status says. So a quorum has worked, possibly while no operator ran. */
+export function hasNewWrites({ cluster, members }: Observed): boolean {
+  return (cluster.status?.quorumLoss?.survivors ?? []).some(({ name, lastIndex = Infinity }) =>
+    members.some((m) => m.name === name && (answerOf(m)?.raftIndex ?? 0) > lastIndex),
+  );
 }
 
 /** An election takes about a second, and a slow one some seconds. */

@@ -15,7 +15,7 @@ import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clusterName } from '../assess/identity.ts';
 import { presumedVoters } from '../assess/members.ts';
-import { dataLeft, isLeaderless } from '../assess/survivor.ts';
+import { dataLeft, hasNewWrites, isLeaderless } from '../assess/survivor.ts';
 import { acceptedTasks } from '../assess/wanted.ts';
 import { isDoubted } from '../observed/latch.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -41,11 +41,11 @@ function canBegin(o: Observed, { spec, acceptedAt = o.now }: Task): boolean {
   return whyNotRecovered(left, spec) === undefined && overlooked(left, spec, sinceOf(o, left), acceptedAt).length === 0;
 }
 
-/** Since when these members are the survivors. The status is one observation behind. */
-function sinceOf({ cluster, now }: Observed, left: DataLeft): number {
-  const { survivors = [], sinceTime = '' } = cluster.status?.quorumLoss ?? {};
+/** Since when these members are the survivors, with this data. The status is one observation behind. */
+function sinceOf(o: Observed, left: DataLeft): number {
+  const { survivors = [], sinceTime = '' } = o.cluster.status?.quorumLoss ?? {};
   const reported = survivors.map(({ name }) => name);
-  return same(reported, left.survivors) ? milliseconds(sinceTime) : now;
+  return same(reported, left.survivors) && !hasNewWrites(o) ? milliseconds(sinceTime) : o.now;
 }
 
 /** When the spec decides. Undefined: never. */

@@ -6,7 +6,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { latchedClusterID } from '../assess/identity.ts';
 import { isInMemory } from '../assess/medium.ts';
 import { answerOf, presumedVoters } from '../assess/members.ts';
-import { dataLeft, survivorOf } from '../assess/survivor.ts';
+import { dataLeft, hasNewWrites, survivorOf } from '../assess/survivor.ts';
 import { isHibernated } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
 import { quorum } from '../rules/quorum/quorum.ts';
@@ -24,7 +24,7 @@ export function quorumLoss(o: Observed): QuorumLossStatus | undefined {
     leaderless: others.leaderless,
     oldPVC: others.oldPVC,
   });
-  const isSame = before !== undefined && same(namesIn(before), namesIn(now));
+  const isSame = before !== undefined && same(namesIn(before), namesIn(now)) && !hasNewWrites(o);
   return { ...now, sinceTime: isSame ? before.sinceTime : rfc3339(o.now) };
 }
 

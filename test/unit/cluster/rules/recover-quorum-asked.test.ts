@@ -1,6 +1,7 @@
 // Which EtcdOperation recovers a cluster, if operations have waited.
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import type { Task } from '../../../../src/controllers/cluster/observed/operation.ts';
+import { quorumLoss } from '../../../../src/controllers/cluster/report/quorum-loss.ts';
 import { recoverQuorum } from '../../../../src/controllers/cluster/rules/quorum/recover-quorum.ts';
 import type { EtcdOperationSpec } from '../../../../src/crd/etcdoperation.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
@@ -14,6 +15,7 @@ import {
   nameOf,
   now,
   observed,
+  running,
   unreachable,
   voter,
   withoutQuorum,
@@ -92,4 +94,27 @@ test.each<[string, Modifier, string | undefined]>([
   ['does not count if it comes back now', reported(40, 'c'), undefined],
 ])('giving a member up %s', (_, status, operation) => {
   expect(begins([task('without', 30, { givenUp: [nameOf('d')] })], twoOfFive, status)).toBe(operation);
+});
+
+describe('members that elect no leader, before and after an outage of the operator', () => {
+  const answering = (short: string, raftIndex: number) =>
+    member(short, voter(), running({ raftIndex, linearizable: false }), (m) => {
+      const { leader: _, ...answer } = { leader: '', ...m.answer };
+      return { ...m, answer };
+    });
+  const survivors = ['a', 'b', 'c'].map((short) => ({ name: nameOf(short), lastIndex: 1000 }));
+  const before = { survivors, away: [], lost: [], leaderless: true, sinceTime: rfc3339(ago(40)) };
+
+  test.each([
+    ['have the same data, so the choice of a survivor counts', 1000, 'chosen', ago(40)],
+    ['have accepted writes without the chosen one, so only their logs decide', 1200, undefined, now],
+  ])('%s', (_, index, operation, since) => {
+    const facts = [
+      members(answering('a', index), answering('b', index), answering('c', 1000)),
+      reported(40),
+      withStatus({ quorumLoss: before }),
+    ];
+    expect([begins([chosen], ...facts), begins([task('longest', 30)], ...facts)]).toEqual([operation, 'longest']);
+    expect(quorumLoss(observed(...facts, withoutQuorum))?.sinceTime).toBe(rfc3339(since));
+  });
 });
