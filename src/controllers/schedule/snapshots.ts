@@ -2,7 +2,7 @@
 import { isCorrupt } from '../../agent/wanted.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
-import { isSought } from '../../crd/origin.ts';
+import { isNotedAsSought, isSought } from '../../crd/origin.ts';
 import { expired, type Taken } from '../../values/retention.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds } from '../../values/time.ts';
@@ -75,13 +75,16 @@ export function newestGood({ cluster, schedule, snapshots, others }: ObservedSch
 /** The snapshots to delete, the oldest first: those that the retention does not keep, and old failures. */
 export function toDelete({ schedule: { spec }, snapshots, restoring = [] }: ObservedSchedule): readonly EtcdSnapshot[] {
   const names = expired(snapshots.filter(isComplete).map(taken), spec.retention ?? {}, spec.timeZone ?? 'UTC');
-  const failures = newestFirst(snapshots.filter((snapshot) => isFailed(snapshot) && !isKept(snapshot)));
+  const failures = newestFirst(snapshots.filter((snapshot) => isFailedRun(snapshot) && !isKept(snapshot)));
   const byName = new Map(snapshots.map((snapshot) => [snapshot.metadata?.name, snapshot]));
   return [
     ...names.flatMap((name) => byName.get(name) ?? []),
     ...failures.slice(spec.failedHistoryLimit).toReversed(),
   ].filter(({ metadata }) => !restoring.includes(metadata?.name ?? ''));
 }
+
+/** One that came back and has not found its data is the only trace of that data. A person can still correct its destination. */
+const isFailedRun = (snapshot: EtcdSnapshot): boolean => isFailed(snapshot) && !isNotedAsSought(snapshot);
 
 const taken = (snapshot: EtcdSnapshot): Taken => ({
   name: snapshot.metadata?.name ?? '',

@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { planSchedule } from '../../../src/controllers/schedule/plan.ts';
 import { snapshotOf } from '../../../src/controllers/schedule/snapshot-of.ts';
+import { toDelete } from '../../../src/controllers/schedule/snapshots.ts';
 import type { EtcdSnapshotStatus } from '../../../src/crd/etcdsnapshot.ts';
 import type { Condition } from '../../../src/crd/status.ts';
 import { plainTool } from '../../support/backup-tools.ts';
@@ -34,4 +35,19 @@ test.each<[string, EtcdSnapshotStatus]>([
   const { state, step } = planAt(creationTimestamp);
   expect([state, step]).toEqual(['ready', undefined]);
   expect(planAt('2026-01-06T02:00:00Z').step).toMatchObject({ kind: 'create' });
+});
+
+test('snapshots that have not found their data stay for a correction, and are no failed runs', () => {
+  const failed = (day: number, conditions: Condition[]) => ({
+    ...snapshotOf(schedule, Date.UTC(2026, 0, day)),
+    status: {
+      observedGeneration: 1,
+      result: 'Failed' as const,
+      startTime: `2026-01-0${String(day)}T00:00:00Z`,
+      conditions,
+    },
+  });
+  const snapshots = [failed(1, [sought]), failed(2, []), failed(3, []), failed(4, [sought])];
+  const strict = { ...schedule, spec: scheduleSpec({ failedHistoryLimit: 1 }) };
+  expect(toDelete({ now: 0, schedule: strict, snapshots, others: [] })).toEqual([snapshots[1]]);
 });
