@@ -1,5 +1,6 @@
 // A RecoverQuorum that comes too early: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
+import { KubeError } from '../../../src/errors.ts';
 import { claims, pods, volumes } from '../../../src/kube/objects.ts';
 import { settled } from '../../support/lifecycle.ts';
 import { untilTrue } from '../../support/loop-end.ts';
@@ -39,6 +40,18 @@ test('an operation that is faster than the status recovers the cluster', async (
   await operations.pass();
   await untilTrue(ground, all, () => isDone(ground, 'go-on'));
   expect((await ground.cluster()).status?.recoveries).toMatchObject([{ clusterID, operation: 'go-on' }]);
+});
+
+test('a policy that refuses requests of zero holds up no recovery', async () => {
+  const { ground, clusterID, doomed, operator, all } = await healthy();
+  ground.admit = (_, object) => {
+    if (!JSON.stringify(object).includes('"memory":"0"')) return object;
+    throw new KubeError('Forbidden', 'minimum memory usage per Container is 64Mi, but request is 0');
+  };
+  lose(ground, doomed);
+  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await untilTrue(ground, all, () => isDone(ground, 'go-on'));
+  expect(operator.errors).toEqual([]);
 });
 
 test('a volume that still exists without its PVC is not lost, and the operation waits until it is', async () => {

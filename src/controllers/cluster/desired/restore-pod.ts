@@ -161,6 +161,15 @@ function toolContainer(input: RestorePodInput): Raw<V1Container> {
   return { ...container, resources: { ...container.resources, requests: { cpu: '0', memory: '0' } } };
 }
 
+/** For policies that refuse requests of zero: the tool asks for what the etcd of the copy does. Undefined if the Pod has no copy. */
+export function withFullRequests(pod: Pod): Pod | undefined {
+  const { initContainers: all = [], containers = [] } = pod.spec ?? {};
+  const { resources } = all.find(({ name }) => name === copyContainer) ?? {};
+  if (resources === undefined) return undefined;
+  const initContainers = all.map((each) => (each.name === 'restore' ? { ...each, resources } : each));
+  return { ...pod, spec: { ...pod.spec, initContainers, containers } };
+}
+
 function finishContainer(input: RestorePodInput): Raw<V1Container> {
   const volume = { folder: folderOf(input), dataDir: dataPath };
   const rest =

@@ -1,12 +1,12 @@
 // Steps on Pods that are no members.
 import { isRefusal } from '../../../errors.ts';
-import type { Kube } from '../../../kube/kube.ts';
 import { pods, type Pod } from '../../../kube/objects.ts';
 import { listed } from '../../../values/sentence.ts';
 import { createAgentPod } from '../../agent-create.ts';
 import { containersOf } from '../desired/container.ts';
 import { withoutRequests } from '../desired/image-pod.ts';
 import { imagePodName, restorePodName } from '../desired/names.ts';
+import { withFullRequests } from '../desired/restore-pod.ts';
 import type { Member } from '../observed/member.ts';
 import { at, type Definitions } from './definition.ts';
 
@@ -19,7 +19,7 @@ export type ImagePodStep =
 
 export const imagePodSteps: Definitions<ImagePodStep> = {
   CreateImagePod: {
-    execute: ({ kube }, _, { pod }) => create(kube, pod),
+    execute: ({ kube }, _, { pod }) => createModest((each) => kube.create(pods, each), withoutRequests(pod), pod),
     words: ({ pod }) =>
       `creates the Pod ${pod.metadata?.name ?? ''}, which runs once on the member's node: ${listed(containersOf(pod).map(({ image }) => image ?? ''))}`,
   },
@@ -36,11 +36,12 @@ export const imagePodSteps: Definitions<ImagePodStep> = {
 };
 
 /** Some policies refuse a Pod that requests nothing, such as a LimitRange with a minimum. They accept what members request. */
-const create = (kube: Kube, pod: Pod): Promise<Pod> =>
-  kube.create(pods, withoutRequests(pod)).catch((error: unknown) => {
-    if (isRefusal(error)) return kube.create(pods, pod);
+function createModest(create: (pod: Pod) => Promise<Pod>, modest: Pod, full: Pod | undefined): Promise<Pod> {
+  return create(modest).catch((error: unknown) => {
+    if (full !== undefined && isRefusal(error)) return create(full);
     throw error;
   });
+}
 
 // Steps on the Pod that restores a snapshot to the volume of the first member.
 
@@ -50,7 +51,7 @@ export type RestorePodStep =
 
 export const restorePodSteps: Definitions<RestorePodStep> = {
   CreateRestorePod: {
-    execute: ({ kube }, _, { pod }) => createAgentPod(kube, pod),
+    execute: ({ kube }, _, { pod }) => createModest((each) => createAgentPod(kube, each), pod, withFullRequests(pod)),
     words: ({ pod }) => `creates the Pod ${pod.metadata?.name ?? ''}, which restores the snapshot to the PVC`,
   },
   DeleteRestorePod: {
