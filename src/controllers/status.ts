@@ -1,8 +1,7 @@
 // Writes the status of an object under the resourceVersion that was read. This protects two operators from each other: the one with the older
 // view gets a Conflict, and observes again.
 import { annotations } from '../crd/labels.ts';
-import { isRefusal } from '../errors.ts';
-import { orAbsent } from '../kube/absent.ts';
+import { orAbsent, unlessRefused } from '../kube/absent.ts';
 import type { Kube } from '../kube/kube.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../kube/objects.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
@@ -44,11 +43,6 @@ export async function writeNote<T extends KubeObject>(
   note: string,
 ): Promise<void> {
   const { namespace = '', name = '', uid = '' } = object.metadata ?? {};
-  try {
-    await orAbsent(
-      kube.patch(kind, { namespace, name }, { metadata: { uid, annotations: { [annotations.origin]: note } } }),
-    );
-  } catch (error) {
-    if (!isRefusal(error)) throw error;
-  }
+  const metadata = { uid, annotations: { [annotations.origin]: note } };
+  await unlessRefused(orAbsent(kube.patch(kind, { namespace, name }, { metadata })));
 }

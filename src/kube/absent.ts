@@ -1,5 +1,5 @@
-// Reads an object that possibly does not exist.
-import { KubeError } from '../errors.ts';
+// Reads an object that possibly does not exist, and writes what is possibly not allowed.
+import { isRefusal, KubeError } from '../errors.ts';
 import type { Kube } from './kube.ts';
 import { namespaces } from './objects.ts';
 
@@ -27,4 +27,13 @@ export async function orUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
 export async function isNamespaceEnding(kube: Kube, name: string): Promise<boolean> {
   const found = await orUnknown(kube.get(namespaces, { name }));
   return found?.metadata?.deletionTimestamp !== undefined;
+}
+
+/** For a write that the work can do without: a quota, a policy or an older role can refuse it. */
+export async function unlessRefused(write: Promise<unknown>): Promise<void> {
+  try {
+    await write;
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+  }
 }

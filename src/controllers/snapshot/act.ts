@@ -3,7 +3,7 @@ import { etcdSnapshots } from '../../crd/kinds.ts';
 import { snapshotFinalizer } from '../../crd/labels.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { isRefusal } from '../../errors.ts';
-import { orAbsent } from '../../kube/absent.ts';
+import { orAbsent, unlessRefused } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMaps, pods, type Pod } from '../../kube/objects.ts';
 import { createAgentPod } from '../agent-create.ts';
@@ -65,12 +65,11 @@ async function keepSettings(
   snapshot: EtcdSnapshot,
   { kept, uid }: Extract<SnapshotStep, { kind: 'KeepSettings' }>,
 ): Promise<void> {
-  try {
-    if (uid === undefined) await kube.create(configMaps, kept);
-    else await kube.patch(configMaps, settingsAt(snapshot), { metadata: { ...kept.metadata, uid }, data: kept.data });
-  } catch (error) {
-    if (!isRefusal(error)) throw error;
-  }
+  await unlessRefused(
+    uid === undefined
+      ? kube.create(configMaps, kept)
+      : kube.patch(configMaps, settingsAt(snapshot), { metadata: { ...kept.metadata, uid }, data: kept.data }),
+  );
 }
 
 /** Reads after the end of this EtcdSnapshot: of two that end together, the later one then finds no other. */

@@ -6,6 +6,7 @@ import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
 import type { Name } from '../../../kube/kube.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
 import { agentSpecFrom, agentSpecIn, type AgentSpec } from '../../agent-spec.ts';
+import { agentAppName } from './agent-pod.ts';
 
 export const settingsKey = 'spec.json';
 
@@ -18,7 +19,7 @@ export const settingsAt = ({ metadata, spec }: EtcdSnapshot): Required<Name> => 
 export function keptSettings(snapshot: EtcdSnapshot, spec: AgentSpec): ConfigMap {
   const { labels: given = {}, annotations = {} } = spec.inheritedMetadata ?? {};
   const kept = Object.entries(given).filter(([name]) => !isReservedLabelOnClaims(name));
-  const own = { [labels.name]: 'etcd-snapshot', [labels.managedBy]: 'etcd-operator' };
+  const own = { [labels.name]: agentAppName, [labels.managedBy]: 'etcd-operator' };
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
