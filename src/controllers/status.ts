@@ -35,14 +35,15 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
   return { ...object, metadata: written.metadata, status: written.status };
 }
 
-/** The part of the status that a backup of the object keeps (crd/origin.ts). A policy or an older role that refuses this stops no work. */
+/** An annotation, by default the part of the status that a backup of the object keeps (crd/origin.ts). A policy or an older role that refuses this stops no work. */
 export async function writeNote<T extends KubeObject>(
   kube: Kube,
   kind: Kind<T>,
   object: T,
   note: string,
+  annotation: string = annotations.origin,
 ): Promise<void> {
   const { namespace = '', name = '', uid = '' } = object.metadata ?? {};
-  const metadata = { uid, annotations: { [annotations.origin]: note } };
+  const metadata = { uid, annotations: { [annotation]: note } };
   await unlessRefused(orAbsent(kube.patch(kind, { namespace, name }, { metadata })));
 }

@@ -1,6 +1,6 @@
 // The writes besides the status: our finalizer and note, the Pods of agents, and their settings.
 import { etcdSnapshots } from '../../crd/kinds.ts';
-import { snapshotFinalizer } from '../../crd/labels.ts';
+import { annotations, snapshotFinalizer } from '../../crd/labels.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { isRefusal } from '../../errors.ts';
 import { orAbsent, unlessRefused } from '../../kube/absent.ts';
@@ -30,6 +30,8 @@ const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotS
   if (step.kind === 'KeepSettings') return keepSettings(kube, snapshot, step);
   if (step.kind === 'ForgetSettings') return forgetSettings(kube, snapshot, step.uid);
   if (step.kind === 'NoteOrigin') return writeNote(kube, etcdSnapshots, snapshot, step.note);
+  if (step.kind === 'NoteSettings')
+    return writeNote(kube, etcdSnapshots, snapshot, step.hash, annotations.settingsHash);
   if (step.kind === 'SetFinalizer') return setFinalizer(kube, snapshot, step.present);
   const namespace = snapshot.metadata?.namespace ?? '';
   return orAbsent(kube.delete(pods, { namespace, name: step.name }, step.uid));

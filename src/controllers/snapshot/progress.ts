@@ -36,6 +36,7 @@ export type SnapshotStep =
   | { readonly kind: 'ForgetSettings'; readonly uid: string }
   | ({ readonly kind: 'CreateAgent'; readonly certificate?: Certificate } & AgentPods)
   | { readonly kind: 'NoteOrigin'; readonly note: string }
+  | { readonly kind: 'NoteSettings'; readonly hash: string }
   | { readonly kind: 'DeleteAgent'; readonly name: string; readonly uid: string };
 
 export interface SnapshotPlan {

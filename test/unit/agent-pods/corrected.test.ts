@@ -3,8 +3,8 @@ import { describe, expect, test } from '@jest/globals';
 import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { KubeError } from '../../../src/errors.ts';
 import { configMaps, type Pod } from '../../../src/kube/objects.ts';
-import { before, onlyAgent, operatorWith, remove, shop, type Working } from '../../support/agent-pods.ts';
-import { at, running, stored } from '../../support/snapshots.ts';
+import { before, ofSnapshots, onlyAgent, operatorWith, remove, shop, type Working } from '../../support/agent-pods.ts';
+import { at, refusal, running, stored } from '../../support/snapshots.ts';
 
 const unschedulable: Pod['status'] = {
   phase: 'Pending',
@@ -26,6 +26,19 @@ async function begun(kind: keyof typeof before, status: Pod['status'], spec = {}
 }
 
 const statusOf = async ({ ground }: Working) => (await ground.snapshot())?.status;
+
+const kept = { ...at, name: 'shop-agent-settings' };
+const write = ({ ground }: Working, text: string) =>
+  ground.others.patch(configMaps, kept, { data: { 'spec.json': text } });
+
+/** The store refuses the agent, and this time passes. */
+async function agentsAfterFailure({ ground, operator }: Working, ms: number): Promise<readonly Pod[]> {
+  await ground.agentsAnswer(refusal('StoreRefused'));
+  await operator.pass();
+  ground.now += ms;
+  await operator.pass();
+  return ground.agents();
+}
 
 describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) => {
   test.each<[object, Record<string, unknown>]>([
@@ -54,15 +67,44 @@ describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) =>
     const working = await operatorWith();
     const { ground, operator } = working;
     await before[kind](working);
-    for (const attempt of [1, 2, 3, 4]) {
+    for (let refused = 0; refused < 8; refused += 1) {
       ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Invalid', 'a label is missing') });
       await operator.pass();
-      expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt, reason: 'AgentNotStarted' });
+      expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt: 1, reason: 'AgentNotStarted' });
       ground.now += 10_000;
     }
     await ground.others.patch(etcdClusters, shop, { spec: team });
     await operator.pass();
     expect((await onlyAgent(working)).metadata?.labels).toMatchObject({ team: 'db' });
+    expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
+  });
+
+  test('nor while Pods do not start', async () => {
+    const working = await begun(kind, unschedulable);
+    for (let late = 0; late < 6; late += 1) {
+      working.ground.now += 300_000;
+      await working.operator.pass();
+      working.ground.now += 10_000;
+      await working.operator.pass();
+      await working.ground.agentsAre(unschedulable);
+    }
+    expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
+  });
+});
+
+describe.each(ofSnapshots)('%s that the store refuses', (kind) => {
+  const backup = { agent: { env: [{ name: 'HTTPS_PROXY', value: 'http://proxy.example.com' }] } };
+
+  test('a corrected setting ends the pause, once', async () => {
+    const working = await begun(kind, running, team);
+    const { ground, operator } = working;
+    for (const pauseMs of [10_000, 20_000, 40_000]) await agentsAfterFailure(working, pauseMs);
+    expect(await agentsAfterFailure(working, 10_000)).toEqual([]);
+    if (kind === 'deletion without the cluster') await write(working, JSON.stringify({ backup }));
+    else await ground.others.patch(etcdClusters, shop, { spec: { backup } });
+    await operator.pass();
+    expect(JSON.stringify(await ground.agents())).toContain('HTTPS_PROXY');
+    expect([await agentsAfterFailure(working, 60_000), operator.errors]).toEqual([[], []]);
   });
 });
 
@@ -77,11 +119,8 @@ test('a deletion that never answers has an end, and another one follows', async 
 });
 
 describe('the settings for the time after the cluster', () => {
-  const kept = { ...at, name: 'shop-agent-settings' };
   const names = async ({ ground }: Working) =>
     (await ground.others.list(configMaps, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.name);
-  const write = ({ ground }: Working, text: string) =>
-    ground.others.patch(configMaps, kept, { data: { 'spec.json': text } });
 
   test('can be corrected where the status says', async () => {
     const working = await begun('deletion without the cluster', unschedulable, team);

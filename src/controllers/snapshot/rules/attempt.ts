@@ -8,6 +8,7 @@ import { settingsAt, settingsIn, settingsKey } from '../desired/kept-settings.ts
 import type { AgentSeen, ObservedSnapshot } from '../observed.ts';
 import type { Failure, SnapshotPlan, SnapshotProgress, SnapshotStep } from '../progress.ts';
 import { attemptOf, deletedAt, isEdited, startedAt } from '../assess/state.ts';
+import { hasOtherSettings, withNotedSettings } from './settings.ts';
 
 export interface Work {
   readonly kind: Task['kind'];
@@ -27,25 +28,31 @@ export interface Work {
 }
 
 export function attempt(o: ObservedSnapshot, work: Work): SnapshotPlan {
-  const number = attemptOf(o.snapshot);
-  const name = agentName(o.snapshot, work.kind, number);
+  const name = agentName(o.snapshot, work.kind, attemptOf(o.snapshot));
   const agent = o.agents.find((each) => each.name === name);
   const others = o.agents.filter((each) => each.name !== name && !isLost(o, each));
   const mustPause = agent === undefined && work.hasOtherStore !== true;
   const paused = mustPause ? pausing(o, remove(others)) : undefined;
   if (paused !== undefined) return paused;
   if (others.length > 0) return working(work, 'An earlier Pod is terminating.', remove(others));
-  if (agent === undefined) return work.begin(name);
+  if (agent === undefined) return withNotedSettings(o, work.begin(name));
   const done = agent.answer?.ok === true ? work.done(agent.answer) : undefined;
-  return done ?? withoutResult(o, work, agent, number);
+  return done ?? withoutResult(o, work, agent);
 }
 
-function withoutResult(o: ObservedSnapshot, work: Work, agent: AgentSeen, number: number): SnapshotPlan {
+function withoutResult(o: ObservedSnapshot, work: Work, agent: AgentSeen): SnapshotPlan {
   // A lost Pod has failed. Otherwise its end would hold up the next attempt.
   if (isOutdated(o, work, agent) && !isLost(o, agent)) return working(work, 'The spec has changed.', remove([agent]));
   const failure = failureOf(o, work, agent);
   if (failure === undefined) return progressOf(o, work, agent);
-  return failed(o, { attempt: number, ...failure, time: rfc3339(o.now) }, remove([agent]));
+  return failed(o, numbered(o, failure), remove([agent]));
+}
+
+/** Pods in a row that do not start are one attempt. Otherwise the first failure of the store would already have the longest pause. */
+function numbered({ snapshot, now }: ObservedSnapshot, failure: Pick<Failure, 'reason' | 'message'>): Failure {
+  const last = snapshot.status?.lastFailure;
+  const isSame = last?.reason === 'AgentNotStarted' && failure.reason === last.reason;
+  return { attempt: isSame ? last.attempt : attemptOf(snapshot), ...failure, time: rfc3339(now) };
 }
 
 /** Other settings stop no agent that works. */
@@ -144,12 +151,10 @@ function progressOf(o: ObservedSnapshot, work: Work, agent: AgentSeen): Snapshot
 export const notCreated = (o: ObservedSnapshot, words: string): SnapshotPlan =>
   failed(
     o,
-    {
-      attempt: attemptOf(o.snapshot),
+    numbered(o, {
       reason: 'AgentNotStarted',
       message: `Kubernetes refuses the Pod: ${words.replace(/[.]$/, '')}.${whereSettingsAre(o)}`,
-      time: rfc3339(o.now),
-    },
+    }),
     [],
   );
 
@@ -159,7 +164,7 @@ export const notCreated = (o: ObservedSnapshot, words: string): SnapshotPlan =>
  */
 function pausing(o: ObservedSnapshot, steps: readonly SnapshotStep[]): SnapshotPlan | undefined {
   const failure = o.snapshot.status?.lastFailure;
-  if (failure === undefined || isEdited(o.snapshot) || o.now >= nextAt(failure)) return undefined;
+  if (failure === undefined || isEdited(o.snapshot) || o.now >= nextAt(o, failure)) return undefined;
   if (milliseconds(failure.time) < startedAt(o.snapshot, o.now)) return undefined;
   if (milliseconds(failure.time) <= deletedAt(o.snapshot)) return undefined;
   return failed(o, failure, steps);
@@ -169,24 +174,24 @@ const firstPauseMs = 10_000;
 const longestPauseMs = 600_000;
 
 /** A Pod that does not start costs neither the store nor a member anything, and nothing tells of a corrected policy or quota. */
-function nextAt({ attempt: number, reason, time }: Failure): number {
-  const doublings = reason === 'AgentNotStarted' ? 0 : number - 1;
+function nextAt(o: ObservedSnapshot, { attempt: number, reason, time }: Failure): number {
+  const doublings = reason === 'AgentNotStarted' || hasOtherSettings(o) ? 0 : number - 1;
   return milliseconds(time) + Math.min(longestPauseMs, firstPauseMs * 2 ** doublings);
 }
 
 /** No watch reports that somebody has corrected the EtcdCluster. */
 const longestWaitMs = 30_000;
 
-function failed({ now }: ObservedSnapshot, failure: Failure, steps: readonly SnapshotStep[]): SnapshotPlan {
+function failed(o: ObservedSnapshot, failure: Failure, steps: readonly SnapshotStep[]): SnapshotPlan {
   const reason = knownReason(failure.reason);
-  const again = nextAt(failure);
+  const again = nextAt(o, failure);
   const progress: SnapshotProgress = {
     kind: kindOf(reason),
     reason,
     message: `Attempt ${String(failure.attempt)} failed: ${failure.message} The next attempt is at ${rfc3339(again)}.`,
     failure,
   };
-  return { progress, steps, againMs: Math.min(Math.max(again - now, 0), longestWaitMs) };
+  return { progress, steps, againMs: Math.min(Math.max(again - o.now, 0), longestWaitMs) };
 }
 
 /** The agent has the version of this operator, except during an upgrade. */

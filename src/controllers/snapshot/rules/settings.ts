@@ -1,5 +1,6 @@
-// Keeps the settings of the agents for the time after their cluster, until its last EtcdSnapshot is deleted. Pure.
-import { labels } from '../../../crd/labels.ts';
+// Keeps the settings of the agents for the time after their cluster, until its last EtcdSnapshot is deleted. And notices their correction. Pure.
+import { annotations, labels } from '../../../crd/labels.ts';
+import { hash } from '../../../values/hash.ts';
 import { isRecord, same } from '../../../values/same.ts';
 import { agentSpecIn } from '../../agent-spec.ts';
 import { isBeingDeleted } from '../assess/state.ts';
@@ -28,3 +29,19 @@ function forget({ snapshot, cluster, keptSettings: live }: ObservedSnapshot, pla
   const uid = live?.metadata?.uid;
   return ends && cluster === undefined && uid !== undefined ? [{ kind: 'ForgetSettings', uid }] : [];
 }
+
+const settingsHash = ({ cluster, keptSettings: live }: ObservedSnapshot): string =>
+  hash(agentSpecIn(cluster?.spec ?? settingsIn(live) ?? {}));
+
+const notedHash = ({ snapshot }: ObservedSnapshot): string | undefined =>
+  snapshot.metadata?.annotations?.[annotations.settingsHash];
+
+/** The Pod does not outlive its attempt, so the EtcdSnapshot remembers the settings. Not for the first attempt: the pause after it is short. */
+export function withNotedSettings(o: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
+  const isRetry = o.snapshot.status?.lastFailure !== undefined && plan.steps.some(({ kind }) => kind === 'CreateAgent');
+  if (!isRetry || notedHash(o) === settingsHash(o)) return plan;
+  return { ...plan, steps: [...plan.steps, { kind: 'NoteSettings', hash: settingsHash(o) }] };
+}
+
+/** The last attempt had other settings. Their edit is none of the EtcdSnapshot. */
+export const hasOtherSettings = (o: ObservedSnapshot): boolean => ![undefined, settingsHash(o)].includes(notedHash(o));
