@@ -25,7 +25,7 @@ export async function afterEarlierAttempts(task: SnapshotTask, store: Store): Pr
   const names = objects.map(({ name }) => name);
   let unread: Error | undefined;
   for (const manifestName of manifestsIn(names)) {
-    const manifest = await tryManifest(manifestName, store);
+    const manifest = await tryManifest(manifestName, store, objects.find(({ name }) => name === manifestName)?.size);
     if (manifest instanceof Error) unread = manifest;
     else if (manifest !== undefined && isUsable(manifest, objects, task))
       return { finished: { manifest, manifestName } };

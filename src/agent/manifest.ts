@@ -17,23 +17,31 @@ async function* piecesOf(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
 }
 
-/** Throws a Failure if the store has no manifest of format 1 with this name. */
-export async function readManifest(name: string, store: Store): Promise<Manifest> {
+/** Throws a Failure if the store has no manifest of format 1 with this name. `listedSize` tells a damaged object from the page of a proxy. */
+export async function readManifest(name: string, store: Store, listedSize?: number): Promise<Manifest> {
   const content = await beginningOf(store.read(name)).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'NotFound') throw error;
     throw new Failure('SnapshotNotFound', `The store has no manifest ${name}.`, { cause: error });
   });
-  const value = jsonIn(content);
+  const value = jsonIn(new TextDecoder().decode(content));
   if (isManifest(value)) return value;
+  if (listedSize !== undefined && Math.min(listedSize, mostBytes) !== Math.min(content.length, mostBytes)) {
+    const words = `A manifest of ${listedSize} bytes came with ${content.length}. Check whether a proxy answers in its place`;
+    throw new StoreError('Unreachable', words);
+  }
   throw Object(value).format > 1
     ? new Failure('SnapshotTooNew', `A newer operator has written ${name}. Upgrade this operator first.`)
     : new Failure('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
 }
 
 /** Undefined: the manifest is damaged, so this is no snapshot. An error: this is possibly a good snapshot. A proxy can also say 404. */
-export async function tryManifest(name: string, store: Store): Promise<Manifest | StoreError | Failure | undefined> {
+export async function tryManifest(
+  name: string,
+  store: Store,
+  listedSize?: number,
+): Promise<Manifest | StoreError | Failure | undefined> {
   try {
-    return await readManifest(name, store);
+    return await readManifest(name, store, listedSize);
   } catch (error) {
     if (error instanceof StoreError) return error;
     if (error instanceof Failure) return error.reason === 'SnapshotDamaged' ? undefined : error;
@@ -44,7 +52,7 @@ export async function tryManifest(name: string, store: Store): Promise<Manifest 
 /** A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
 const mostBytes = 256 * 1024;
 
-async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<string> {
+async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let size = 0;
   for await (const piece of object) {
@@ -52,7 +60,7 @@ async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<string> {
     size += piece.length;
     if (size > mostBytes) break;
   }
-  return new TextDecoder().decode(Buffer.concat(pieces));
+  return Buffer.concat(pieces);
 }
 
 /** Checks the fields that a restore needs. */

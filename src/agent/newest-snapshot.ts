@@ -44,7 +44,7 @@ async function* candidatesIn(
   const isGood = (name: string, manifest: Manifest): boolean =>
     sizes.get(dataOf(name, manifest)) === manifest.object.size && !isCorrupt(manifest.contains);
   const read = async (manifestName: string): Promise<readonly (Found | Unread)[]> => {
-    const manifest = await tryManifest(manifestName, store);
+    const manifest = await tryManifest(manifestName, store, sizes.get(manifestName));
     const size = Math.max(...dataNames(manifestName).map((name) => sizes.get(name) ?? 0));
     if (manifest instanceof Error) return [{ manifestName, error: manifest, size }];
     return manifest !== undefined && isGood(manifestName, manifest) ? [{ manifest, manifestName }] : [];

@@ -23,6 +23,14 @@ export function withFaults(store: Store, faults: Faults): Store {
   };
 }
 
+/** A proxy answers for one object with a page of its own, and says that all is well. */
+export const withPageFor = (object: string, store: Store): Store => ({
+  ...withFaults(store, {}),
+  async *read(name) {
+    yield* name === object ? [Buffer.from('<html>Please log in.</html>')] : store.read(name);
+  },
+});
+
 /** Credentials that can only write and read. S3 then also refuses an object that does not exist. */
 export const writeAndRead = (objects: ReadonlyMap<string, unknown>): Faults => ({
   list: 'Refused',

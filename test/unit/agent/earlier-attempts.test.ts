@@ -5,7 +5,7 @@ import { takeSnapshot } from '../../../src/agent/take-snapshot.ts';
 import type { Answer, SnapshotTask } from '../../../src/agent/task.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
 import { data, manifest, own, task, toolsWith } from '../../support/snapshot-task.ts';
-import { withFaults, writeAndRead, type Faults } from '../../support/store-faults.ts';
+import { withFaults, withPageFor, writeAndRead, type Faults } from '../../support/store-faults.ts';
 
 let store: MemoryStore;
 beforeEach(() => void (store = new MemoryStore()));
@@ -53,6 +53,12 @@ test.each(['Refused', 'Unreachable'] as const)('a snapshot whose manifest is %s 
 test('a snapshot stays whose manifest is in the list, but is not found', async () => {
   await take({});
   expect(await take({ read: (name) => (name === manifest ? 'NotFound' : undefined) }, later)).toMatchObject(second);
+  expect(store.changes.filter((change) => change.startsWith('delete'))).toEqual([]);
+});
+
+test('a snapshot stays if a proxy answers with a page in place of its manifest', async () => {
+  await take({});
+  expect(await takeSnapshot({ ...task, ...later }, toolsWith(withPageFor(manifest, store)))).toMatchObject(second);
   expect(store.changes.filter((change) => change.startsWith('delete'))).toEqual([]);
 });
 

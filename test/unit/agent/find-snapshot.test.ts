@@ -5,7 +5,7 @@ import { findSnapshot } from '../../../src/agent/find-snapshot.ts';
 import type { FetchTask, Manifest } from '../../../src/agent/task.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
 import { manifest as example } from '../../support/snapshots.ts';
-import { withFaults, type Faults } from '../../support/store-faults.ts';
+import { withFaults, withPageFor, type Faults } from '../../support/store-faults.ts';
 
 const task: FetchTask = {
   kind: 'Fetch',
@@ -91,6 +91,11 @@ describe('with a manifest that cannot be read', () => {
     ['NotFound', 'SnapshotNotFound'],
   ] as const)('never an older one, if the newest is %s', async (code, reason) => {
     expect(await newest(only(last, code))).toMatchObject({ reason });
+  });
+
+  test('never an older one, if a proxy answers with a page in place of the newest', async () => {
+    const proxied = withPageFor(`${last}.json`, store);
+    expect(await findSnapshot(task, proxied).catch(answerTo)).toMatchObject({ reason: 'StoreUnreachable' });
   });
 
   test('never an older one, if a newer operator has written the newest', async () => {
