@@ -68,13 +68,13 @@ async function listed(url: string, prefix: string, send: Send, ask: Ask): Promis
   const objects: StoredObject[] = [];
   const query = { prefix, fields: 'items(name,size),nextPageToken' };
   for (let params: object = query; ;) {
-    const { items = [], nextPageToken } = await ask(async (signal) => {
+    const { items = [], nextPageToken = '' } = await ask(async (signal) => {
       // Read as text, so that an answer that broke off, or is a page of a proxy, does not count as an empty list.
       const page: Page = JSON.parse((await send<string>({ url, params, signal, responseType: 'text' })).data);
       return page;
     });
     objects.push(...items.map(({ name, size }) => ({ name, size: Number(size) })));
-    if (nextPageToken === undefined) return objects;
+    if (nextPageToken === '') return objects;
     params = { ...query, pageToken: nextPageToken };
   }
 }

@@ -101,7 +101,7 @@ describe('Google Cloud Storage', () => {
     const pages = [
       json(200, { items: [{ name: 'a', size: '1' }], nextPageToken: 'next' }),
       { status: 200, body: '{"items": [' },
-      json(200, { items: [{ name: 'b', size: '2' }] }),
+      json(200, { items: [{ name: 'b', size: '2' }], nextPageToken: '' }),
     ];
     ground.proxy.fault = () => pages.shift();
     expect(await (await open()).list('')).toEqual([
