@@ -107,8 +107,7 @@ async function download(
   containerWith(taking).getBlobClient(name).download(from, 0, { abortSignal }).catch(reject);
   const { headers, readableStreamBody: body } = await promise;
   if (!(body instanceof Readable)) throw new Bug('a download without a body');
-  const length = headers.get('content-length');
-  const extent = extentOf(headers.get('content-range'), length === undefined ? undefined : Number(length));
+  const extent = extentOf(headers.get('content-range'), headers.get('content-length'));
   return { ...extent, version: headers.get('etag'), body };
 }
 

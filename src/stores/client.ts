@@ -37,8 +37,11 @@ export interface Download {
 }
 
 /** From the headers Content-Range and Content-Length of an answer. */
-export function extentOf(range: string | undefined, length: number | undefined): Pick<Download, 'start' | 'size'> {
+export function extentOf(
+  range: string | undefined,
+  length: number | string | undefined,
+): Pick<Download, 'start' | 'size'> {
   const [, start, size] = /^(?:bytes[ =])?(\d+)-\d+\/(?:(\d+)|\*)$/.exec(range ?? '') ?? [];
-  if (start === undefined) return { start: 0, size: length };
+  if (start === undefined) return { start: 0, size: length === undefined ? undefined : Number(length) };
   return { start: Number(start), size: size === undefined ? undefined : Number(size) };
 }

@@ -1,10 +1,9 @@
 // A resumable upload to Google Cloud Storage. That of the library keeps a piece of each part until its end: 2 GB of memory for 100 GiB.
-import { Readable } from 'node:stream';
 import { CRC32C } from '@google-cloud/storage';
 import type { gaxios } from 'google-auth-library';
 import { StoreError } from '../errors.ts';
 import type { Writing } from './client.ts';
-import { partSizeFor, partsOf } from './parts.ts';
+import { partSizeFor, partsOf, watchedBody } from './parts.ts';
 import type { Ask } from './patience.ts';
 
 /** Sends a request once. Throws an error with its `status` if that is 400 or more. */
@@ -71,8 +70,7 @@ async function sendPart({ url, send, ask }: Session, part: Uint8Array, start: nu
     ...(crc === undefined ? {} : { 'x-goog-hash': `crc32c=${crc}` }),
   };
   await ask(async (signal, alive) => {
-    const body = Readable.from(piecesOf(part, alive), { objectMode: false });
-    const answer = await send({ url, method: 'PUT', headers, body, signal });
+    const answer = await send({ url, method: 'PUT', headers, body: watchedBody(part, alive), signal });
     // The store can keep less than it got.
     const isKept = crc === undefined ? answer.headers.get('range') === `bytes=0-${end - 1}` : answer.status < 300;
     if (!isKept) throw new StoreError('Unreachable', 'It has not kept all of a part');
@@ -84,11 +82,3 @@ async function sendPart({ url, send, ask }: Session, part: Uint8Array, start: nu
 
 /** The end of a part leaves the buffers of the system unseen. */
 const slowness = 2;
-const pieceSize = 1 << 18;
-
-function* piecesOf(part: Uint8Array, alive: () => void): Generator<Uint8Array> {
-  for (let at = 0; at < part.length; at += pieceSize) {
-    yield part.subarray(at, at + pieceSize);
-    alive();
-  }
-}

@@ -37,8 +37,7 @@ export async function gcsStore(
       const headers = { 'accept-encoding': 'identity', ...(from === 0 ? {} : { range: `bytes=${from}-` }) };
       const answer = await send<Readable>({ url: `${urlOf(name)}?alt=media`, headers, responseType: 'stream', signal });
       const header = (name: string) => answer.headers.get(name) ?? undefined;
-      const length = header('content-length');
-      const extent = extentOf(header('content-range'), length === undefined ? undefined : Number(length));
+      const extent = extentOf(header('content-range'), header('content-length'));
       return { ...extent, version: header('x-goog-generation'), body: answer.data };
     },
     list: (prefix, ask) => listed(objects, prefix, send, ask),

@@ -1,4 +1,5 @@
 // Cuts a stream into parts of one size. A few buffers are used again and again: a new one for each part costs 1.6 times the CPU.
+import { Readable } from 'node:stream';
 import { StoreError } from '../errors.ts';
 
 const mebibyte = 1 << 20;
@@ -68,4 +69,17 @@ export async function* partsOf(body: AsyncIterable<Uint8Array>, size: number): A
     }
   }
   if (filled > 0 || count === 0) yield buffer().subarray(0, filled);
+}
+
+const pieceSize = 1 << 18;
+
+/** A part as the body of a request. Calls `alive` whenever the connection takes more of it. */
+export function watchedBody(part: Uint8Array, alive: () => void): Readable {
+  function* pieces(): Generator<Uint8Array> {
+    for (let at = 0; at < part.length; at += pieceSize) {
+      yield part.subarray(at, at + pieceSize);
+      alive();
+    }
+  }
+  return Readable.from(pieces(), { objectMode: false });
 }

@@ -6,14 +6,12 @@ import { getCACertificates } from 'node:tls';
 import { S3Client, type $Command, type S3ClientConfig, type S3ClientResolvedConfig } from '@aws-sdk/client-s3';
 import type { ServiceInputTypes, ServiceOutputTypes } from '@aws-sdk/client-s3';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
-import type { Destination } from '../crd/destination.ts';
 import { StoreError } from '../errors.ts';
+import { watchedBody } from './parts.ts';
 import type { Patience } from './patience.ts';
 import { agentFor } from './proxy.ts';
-import { answerIn, ConnectionError, IdentityError, isPageNotFound, withRequest } from './s3-failures.ts';
+import { answerIn, ConnectionError, IdentityError, isPageNotFound, withRequest, type Details } from './s3-failures.ts';
 import { readKey, readOptionalKey } from './secret.ts';
-
-export type Details = NonNullable<Destination['s3']>;
 
 export interface SecretFolders {
   readonly credentials: string;
@@ -148,8 +146,7 @@ class Handler extends NodeHttpHandler {
   override async handle(request: Request, { abortSignal }: Options = {}) {
     const signal = abortSignal ?? AbortSignal.timeout(this.#limitMs);
     const alive = this.watchers.get(signal);
-    if (alive !== undefined && request.body instanceof Uint8Array)
-      request.body = Readable.from(slicesOf(request.body, alive), { objectMode: false });
+    if (alive !== undefined && request.body instanceof Uint8Array) request.body = watchedBody(request.body, alive);
     const { response } = await this.#handlerFor(request)
       .handle(request, { abortSignal: signal })
       .catch((cause: unknown) => {
@@ -184,12 +181,4 @@ async function listIn(response: Response, { query }: Request): Promise<Readable>
   if (body.length === 0 && query?.['uploads'] === undefined)
     throw new StoreError('Unreachable', 'The answer broke off before the list');
   return Readable.from([body]);
-}
-
-function* slicesOf(body: Uint8Array, alive: () => void): Generator<Uint8Array> {
-  const size = 256 * 1024;
-  for (let at = 0; at < body.length; at += size) {
-    alive();
-    yield body.subarray(at, at + size);
-  }
 }

@@ -10,7 +10,7 @@ import {
 import type { Destination } from '../crd/destination.ts';
 import { messageOf, troubleOf, type Failure, type Trouble } from './failures.ts';
 
-type Details = NonNullable<Destination['s3']>;
+export type Details = NonNullable<Destination['s3']>;
 
 /** The agent got no keys from its cloud identity, so the store was not asked. */
 export class IdentityError extends Error {

@@ -16,8 +16,8 @@ import type { Writing } from './client.ts';
 import { codeOf } from './failures.ts';
 import { mostParts, partSizeFor, partsOf, sendParts } from './parts.ts';
 import type { Ask } from './patience.ts';
-import type { Bucket, Details } from './s3-bucket.ts';
-import { answerIn, isUnknownRequest } from './s3-failures.ts';
+import type { Bucket } from './s3-bucket.ts';
+import { answerIn, isUnknownRequest, type Details } from './s3-failures.ts';
 
 export async function upload(bucket: Bucket, name: string, body: AsyncIterable<Uint8Array>, writing: Writing) {
   const partSize = partSizeFor(writing.expectedSize);

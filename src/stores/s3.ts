@@ -13,8 +13,8 @@ import {
 import { StoreError } from '../errors.ts';
 import { extentOf, type Client } from './client.ts';
 import type { Ask, Patience } from './patience.ts';
-import { connect, type Bucket, type Details, type SecretFolders } from './s3-bucket.ts';
-import { answerIn, failureOf, isUnknownRequest } from './s3-failures.ts';
+import { connect, type Bucket, type SecretFolders } from './s3-bucket.ts';
+import { answerIn, failureOf, isUnknownRequest, type Details } from './s3-failures.ts';
 import { upload } from './s3-upload.ts';
 
 /** Throws a StoreError if a Secret lacks a key. */

@@ -5,7 +5,7 @@
  * @builds versitygw
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import type { Details } from '../../src/stores/s3-bucket.ts';
+import type { Details } from '../../src/stores/s3-failures.ts';
 import { always, numbered, times, type Answer, type Faults, type Seen } from '../support/faulty-proxy.ts';
 import { isCompletion, isLast, isPart, isPut, s3At, s3Error, s3Ground } from '../support/s3-ground.ts';
 import { bytesOf, digest, failed, megabytes, pieces } from '../support/store-bodies.ts';

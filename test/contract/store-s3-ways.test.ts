@@ -11,7 +11,7 @@ import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import type { KeyPair } from '../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../src/pki/issue.ts';
-import type { Details } from '../../src/stores/s3-bucket.ts';
+import type { Details } from '../../src/stores/s3-failures.ts';
 import type { Store } from '../../src/stores/store.ts';
 import { FaultyProxy } from '../support/faulty-proxy.ts';
 import { startForwardProxy, type ForwardProxy } from '../support/forward-proxy.ts';

@@ -1,5 +1,5 @@
 // A real server with the API of S3, behind a faulty proxy.
-import type { Details } from '../../src/stores/s3-bucket.ts';
+import type { Details } from '../../src/stores/s3-failures.ts';
 import type { FaultyGround } from '../contract/stores/outages.contract.ts';
 import { FaultyProxy, type Answer, type Matches } from './faulty-proxy.ts';
 import { bucket, startServer, storeProgram } from './store-ground.ts';

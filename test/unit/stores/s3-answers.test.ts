@@ -2,8 +2,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import type { StoreCode } from '../../../src/errors.ts';
 import { storeErrorOf } from '../../../src/stores/failures.ts';
-import type { Details } from '../../../src/stores/s3-bucket.ts';
-import { ConnectionError, failureOf } from '../../../src/stores/s3-failures.ts';
+import { ConnectionError, failureOf, type Details } from '../../../src/stores/s3-failures.ts';
 import { FaultyProxy, type Answer, type Seen } from '../../support/faulty-proxy.ts';
 import { s3At, s3Error, s3Keys } from '../../support/s3-ground.ts';
 import { bytesOf, failed, textOf } from '../../support/store-bodies.ts';
