@@ -1,5 +1,6 @@
 // Creates files and folders on a volume, so that they survive a power cut, and so that an agent with another user can use them.
 import { chmod, chown, mkdir, open, stat, unlink } from 'node:fs/promises';
+import { constants } from 'node:os';
 import { dirname } from 'node:path';
 
 const unknownCall = ['ENOTSUP', 'ENOSYS', 'EINVAL'];
@@ -7,7 +8,17 @@ const unknownCall = ['ENOTSUP', 'ENOSYS', 'EINVAL'];
 /** How file systems say that they can't do something at all. */
 export const unsupported: readonly string[] = [...unknownCall, 'EPERM', 'EACCES'];
 
-export const codeOf = (error: unknown): string => String(Object(error).code);
+/** Shares give these, and Node has neither a name nor words for them. */
+const ofShares = { EDQUOT: 'disk quota exceeded', ESTALE: 'stale file handle' } as const;
+
+const shareErrorIn = (error: unknown) =>
+  Object.entries(ofShares).find(([name]) => -Object(constants.errno)[name] === Object(error).errno);
+
+export const codeOf = (error: unknown): string => shareErrorIn(error)?.[0] ?? String(Object(error).code);
+
+/** `ENOSPC: no space left on device`. What follows in the message has paths that only the Pod knows. */
+export const fileErrorWords = (error: unknown): string | undefined =>
+  shareErrorIn(error)?.join(': ') ?? String(Object(error).message).split(', ')[0];
 
 /** For `catch`: errors with these codes become the value. */
 export const ifCode =

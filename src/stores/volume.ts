@@ -9,7 +9,7 @@ import type { Client } from './client.ts';
 import type { Failure } from './failures.ts';
 import type { Ask } from './patience.ts';
 import type { StoredObject } from './store.ts';
-import { codeOf, createFile, createFolders, ifCode, syncFolder, unsupported } from './volume-files.ts';
+import { codeOf, createFile, createFolders, fileErrorWords, ifCode, syncFolder, unsupported } from './volume-files.ts';
 
 /** The end of the names of unfinished objects. */
 const unfinished = '.part';
@@ -108,8 +108,8 @@ const atOnce = 64;
 
 async function withSizes(root: string, names: readonly string[], ask: Ask): Promise<readonly StoredObject[]> {
   const sized = async (name: string): Promise<readonly StoredObject[]> => {
-    // Another agent has deleted it meanwhile. NFS then says ESTALE.
-    const found = await stat(join(root, name)).catch(ifCode(['ENOENT', 'ESTALE'], undefined));
+    // Another agent has deleted it meanwhile. NFS can say ESTALE then, but also for a file that exists: the next try tells.
+    const found = await stat(join(root, name)).catch(ifMissing(undefined));
     return found === undefined ? [] : [{ name, size: found.size }];
   };
   const objects: StoredObject[] = [];
@@ -121,10 +121,9 @@ async function withSizes(root: string, names: readonly string[], ask: Ask): Prom
 
 function failureOf(error: unknown): Failure {
   const name = codeOf(error);
-  const { message, path, syscall }: { message?: string; path?: string; syscall?: string } = Object(error);
+  const { path, syscall }: { path?: string; syscall?: string } = Object(error);
   if (name === 'EACCES' && path !== undefined) return ofAnotherOwner(syscall === 'unlink' ? dirname(path) : path);
-  // `ENOSPC: no space left on device, write`: what follows has paths that only the Pod knows.
-  const words = String(message).split(', ')[0];
+  const words = fileErrorWords(error);
   if (name === 'ENOENT') return { words, status: 404 };
   return { words, code: codes[name] ?? (unsupported.includes(name) ? 'Refused' : 'Unreachable') };
 }

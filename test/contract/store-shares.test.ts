@@ -103,6 +103,14 @@ test.each<[Refused, string]>([
   expect(await readdir(volume)).toEqual([]);
 });
 
+test.each([
+  ['EDQUOT', 'Refused'],
+  ['ESTALE', 'Unreachable'],
+] as const)('%s, for which Node has no name, is named, and is %s', async (fsync, code) => {
+  const found = await results({ volume: await newVolume(), steps: [['write', 'db', 'text']] }, { fsync });
+  expect(found).toEqual([{ code, message: expect.stringContaining(fsync) }]);
+});
+
 // Only root can become another user.
 (process.getuid?.() === 0 ? describe : describe.skip)('a share of other users', () => {
   const agent: User = { uid: 65532, gid: 65532 };
