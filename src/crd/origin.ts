@@ -3,6 +3,7 @@
 // Why by these signs: docs/decisions/0024-objects-that-come-back.md
 import type { KubeObject } from '../kube/objects.ts';
 import { same } from '../values/same.ts';
+import { milliseconds } from '../values/time.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import { jsonIn } from '../values/json.ts';
 import type { Destination } from './destination.ts';
@@ -81,6 +82,16 @@ export const soughtReason = 'CameBack';
 
 export const isNotedAsSought = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === soughtReason) === true;
+
+/** A backup tool creates one object after another, mostly the oldest first, and nothing says which one is the last. */
+const quietMs = 60_000;
+
+/** Data that is older than its EtcdSnapshot also shows one that came back with its status. */
+export function isJustBack(snapshot: EtcdSnapshot, now: number): boolean {
+  const createdAt = milliseconds(snapshot.metadata?.creationTimestamp ?? '');
+  const isBack = isNotedAsSought(snapshot) || milliseconds(snapshot.status?.completionTime ?? '') < createdAt;
+  return isBack && now - createdAt < quietMs;
+}
 
 /** What creates EtcdSnapshots. Absent if it does not exist. */
 export interface Creators {

@@ -3,11 +3,16 @@ import { quorum } from '../etcd/quorum.ts';
 import { durationMs } from '../values/duration.ts';
 import { listedShortly } from '../values/sentence.ts';
 import { milliseconds } from '../values/time.ts';
-import type { Condition, EtcdClusterSpec, EtcdClusterStatus } from './etcdcluster.ts';
+import type { Condition, EtcdCluster, EtcdClusterSpec, EtcdClusterStatus } from './etcdcluster.ts';
+import type { Restore } from './restore.ts';
 
 /** How long a member must be down before the operator replaces it, in milliseconds. Undefined means never. */
 export const replaceAfterMs = ({ recovery: { replaceAfter } }: EtcdClusterSpec): number | undefined =>
   replaceAfter === 'Never' ? undefined : durationMs(replaceAfter);
+
+/** The restore that a cluster still needs: for its start, or in place. */
+export const openRestore = ({ spec, status }: EtcdCluster): Restore | undefined =>
+  status?.clusterID === undefined ? spec.bootstrap?.restore : status.restore?.bootstrap.restore;
 
 /** The names of all voters, by what is left of their data. */
 export interface DataLeft {

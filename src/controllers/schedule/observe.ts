@@ -3,6 +3,7 @@ import { briefSnapshot } from '../../crd/brief-snapshot.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
+import { openRestore } from '../../crd/recovery.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
@@ -45,12 +46,7 @@ async function restoredNow(kube: Kube, namespace: string): Promise<readonly stri
     kube.list(etcdClusters, { namespace }),
   ]);
   const open = operations.items.filter(({ status }) => status?.completionTime === undefined);
-  const restores = [
-    ...open.map(({ spec }) => spec.restore),
-    ...clusters.items.map(({ spec, status }) =>
-      status?.clusterID === undefined ? spec.bootstrap?.restore : status.restore?.bootstrap.restore,
-    ),
-  ];
+  const restores = [...open.map(({ spec }) => spec.restore), ...clusters.items.map(openRestore)];
   return restores.flatMap((restore) => restore?.snapshotName ?? []);
 }
 

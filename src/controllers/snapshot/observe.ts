@@ -16,6 +16,7 @@ import type { PassSources } from '../passes.ts';
 import { agentSeen } from './assess/agent-seen.ts';
 import { programOf, type AgentSource } from '../agent-program.ts';
 import { containerAtWork } from '../agent-state.ts';
+import { isAwaited } from './awaited.ts';
 import { agentAppName } from './desired/agent-pod.ts';
 import { settingsAt } from './desired/kept-settings.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
@@ -85,7 +86,8 @@ async function mustWait(kube: Kube, { snapshot, agents, isSought, now }: Observe
   // A Pod that deletes data has no owner. It stays for ever if somebody removes the finalizer of its EtcdSnapshot.
   const isRecent = ({ metadata }: Pod): boolean =>
     now - milliseconds(metadata?.creationTimestamp ?? '') < limitMinutes * 60_000;
-  return items.filter((pod) => !isEnding(pod) && isRecent(pod)).length >= mostAgents;
+  const isFull = items.filter((pod) => !isEnding(pod) && isRecent(pod)).length >= mostAgents;
+  return isFull && (isBeingDeleted(snapshot) || !(await isAwaited(kube, snapshot, now)));
 }
 
 type WithSettings = Pick<ObservedSnapshot, 'cluster' | 'keptSettings'>;

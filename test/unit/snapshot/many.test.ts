@@ -4,8 +4,9 @@ import { pino } from 'pino';
 import { observeRestore } from '../../../src/controllers/cluster/observe/by-name.ts';
 import { startSnapshots } from '../../../src/controllers/snapshot/controller.ts';
 import { paced } from '../../../src/controllers/snapshot/plan.ts';
-import { etcdSnapshots } from '../../../src/crd/kinds.ts';
+import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { labels, snapshotFinalizer } from '../../../src/crd/labels.ts';
+import type { Restore } from '../../../src/crd/restore.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import type { ObjectMeta } from '../../../src/kube/objects.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
@@ -84,6 +85,27 @@ test('Pods that stay after somebody has removed finalizers hold up no deletion f
   ground.now += 15 * 60_000;
   await operator.pass();
   expect((await ground.agents()).map((pod) => Object(taskOf(pod)).manifest)).toContain(last);
+});
+
+test.each<[Restore, string]>([
+  [{ source: 'Snapshot', snapshotName: 'n22' }, 'n22'],
+  [{ source: 'Schedule', scheduleName: 'hourly' }, 'n29'],
+])('of many that come back, the one for %j does not wait for the others', async (restore, needed) => {
+  await ground.others.create(etcdClusters, {
+    metadata: { ...at, name: 'new' },
+    spec: exampleSpec({ bootstrap: { restore } }),
+  });
+  const its = { [labels.schedule]: 'hourly', 'velero.io/restore-name': 'all' };
+  for (let index = 10; index < 30; index += 1) {
+    const metadata = { ...at, name: `n${String(index)}`, labels: its };
+    await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
+    await operator.pass();
+  }
+  ground.now += 60_000;
+  await operator.pass();
+  const sought = (await ground.agents()).map(({ metadata }) => metadata?.labels?.[labels.snapshot]);
+  expect(sought.slice(8)).toEqual([needed]);
+  expect(lists).toBeLessThanOrEqual(2);
 });
 
 test('the newest snapshot stays, also if a newer one was there at the last deletion', async () => {

@@ -5,7 +5,7 @@ import type { EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { isNotedAsSought, isSought, isUnseen } from '../../../crd/origin.ts';
+import { isJustBack, isNotedAsSought, isSought, isUnseen } from '../../../crd/origin.ts';
 import type { Restore } from '../../../crd/restore.ts';
 import { condition, type Pod } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
@@ -96,16 +96,7 @@ export function sourceOfSchedule(
   return running === undefined ? nextRunOf(schedule) : { awaited: awaitedOf(running) };
 }
 
-/** A backup tool creates one object after another, mostly the oldest first, and nothing says which one is the last. */
-const quietMs = 60_000;
 const comingBack = 'the return of the EtcdSnapshots from a backup';
-
-/** Data that is older than its EtcdSnapshot also shows one that came back with its status. */
-function isJustBack(snapshot: EtcdSnapshot, now: number): boolean {
-  const createdAt = milliseconds(snapshot.metadata?.creationTimestamp ?? '');
-  const isBack = isNotedAsSought(snapshot) || milliseconds(snapshot.status?.completionTime ?? '') < createdAt;
-  return isBack && now - createdAt < quietMs;
-}
 
 function nextRunOf(schedule: EtcdSnapshotSchedule | undefined): Source {
   const isScheduled = schedule?.status?.conditions?.some(({ reason }) => reason === 'Scheduled') === true;

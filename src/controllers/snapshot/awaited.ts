@@ -1,0 +1,24 @@
+// Asks whether a restore waits for an EtcdSnapshot that came back. Thousands take hours to find their data, so this one goes first.
+import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { etcdClusters } from '../../crd/kinds.ts';
+import { labels } from '../../crd/labels.ts';
+import { isJustBack, isUnseen } from '../../crd/origin.ts';
+import { openRestore } from '../../crd/recovery.ts';
+import type { Kube } from '../../kube/kube.ts';
+import { hasSnapshot } from './others.ts';
+
+export async function isAwaited(kube: Kube, snapshot: EtcdSnapshot, now: number): Promise<boolean> {
+  const { namespace = '', name = '' } = snapshot.metadata ?? {};
+  const { items } = await kube.list(etcdClusters, { namespace, cached: true });
+  const restores = items.flatMap((cluster) => openRestore(cluster) ?? []);
+  if (restores.some(({ snapshotName }) => snapshotName === name)) return true;
+  const schedule = scheduleOf(snapshot);
+  if (!restores.some(({ scheduleName }) => scheduleName === schedule)) return false;
+  // While a tool creates them, each one is the newest for a moment.
+  if (isUnseen(snapshot) || isJustBack(snapshot, now)) return false;
+  const isNewer = (other: EtcdSnapshot): boolean =>
+    scheduleOf(other) === schedule && (other.metadata?.name ?? '') > name && other.status?.result !== 'Failed';
+  return !(await hasSnapshot(kube, namespace, `schedule ${schedule}`, isNewer));
+}
+
+const scheduleOf = ({ metadata }: EtcdSnapshot): string => metadata?.labels?.[labels.schedule] ?? '';
