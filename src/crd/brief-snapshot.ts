@@ -5,6 +5,9 @@ import type { EtcdSnapshot } from './etcdsnapshot.ts';
 export function briefSnapshot(snapshot: EtcdSnapshot): EtcdSnapshot {
   if (snapshot.status?.result !== 'Succeeded') return snapshot;
   const { managedFields: _, ...metadata } = snapshot.metadata ?? {};
-  const { conditions: __, message: ___, uri: ____, sha256: _____, ...status } = snapshot.status;
-  return { metadata, spec: snapshot.spec, status };
+  const { conditions = [], message: __, uri: ___, sha256: ____, ...status } = snapshot.status;
+  if (metadata.deletionTimestamp === undefined) return { metadata, spec: snapshot.spec, status };
+  // Its reason says whether the deletion of the data has begun.
+  const complete = conditions.filter(({ type }) => type === 'Complete');
+  return { metadata, spec: snapshot.spec, status: { ...status, conditions: complete } };
 }

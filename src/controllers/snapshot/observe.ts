@@ -23,6 +23,7 @@ import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.
 import { hasSnapshot } from './others.ts';
 import {
   deletesData,
+  hasDeletionBegun,
   isBeingDeleted,
   isComplete,
   isCopy,
@@ -72,6 +73,7 @@ async function observeForWork(
     members,
     program,
     keeps,
+    isNeededAsNewest: (keeps === 'Newest' && (await hasUndecided(kube, snapshot))) || undefined,
     isSought: isSought(snapshot, { cluster, schedule: await scheduleOf(kube, snapshot) }) || undefined,
   });
 }
@@ -183,10 +185,17 @@ async function keepsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<Keeps | unde
   if (space === undefined || kind === undefined) return 'Unknown';
   if (isEnding(space)) return 'Namespace';
   if (isEnding(kind)) return 'Kind';
-  return !isComplete(snapshot) || (await hasNewer(kube, namespace, snapshot)) ? undefined : 'Newest';
+  if (!isComplete(snapshot) || hasDeletionBegun(snapshot)) return undefined;
+  return (await hasNewer(kube, namespace, snapshot)) ? undefined : 'Newest';
 }
 
 const hasNewer = (kube: Kube, namespace: string, snapshot: EtcdSnapshot): Promise<boolean> =>
   hasSnapshot(kube, namespace, `ID ${snapshot.status?.clusterID ?? ''}`, (other) => !isNewest(snapshot, [other]));
+
+function hasUndecided(kube: Kube, newest: EtcdSnapshot): Promise<boolean> {
+  const isUndecided = (other: EtcdSnapshot): boolean =>
+    isComplete(other) && deletesData(other) && !hasDeletionBegun(other) && !isNewest(other, [newest]);
+  return hasSnapshot(kube, newest.metadata?.namespace ?? '', `older ${newest.status?.clusterID ?? ''}`, isUndecided);
+}
 
 const isEnding = ({ metadata }: KubeObject): boolean => metadata?.deletionTimestamp !== undefined;

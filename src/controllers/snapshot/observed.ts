@@ -28,6 +28,8 @@ export interface ObservedSnapshot {
   readonly isNamespaceEnding?: true;
   /** Why the data stays in the store when the EtcdSnapshot is deleted. Absent: nothing speaks against the deletion policy. */
   readonly keeps?: Keeps;
+  /** The deletion of an older snapshot is not decided yet. Without this EtcdSnapshot, that one would count as the newest. */
+  readonly isNeededAsNewest?: true;
 }
 
 /** Unknown: the operator is not allowed to read the namespace or the CRD. */

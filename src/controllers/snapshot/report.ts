@@ -18,7 +18,10 @@ function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress:
   const message = withLastError(snapshot, progress, now).slice(0, 4096);
   const content = contentAfter(snapshot, progress);
   const isDone = progress.kind === 'succeeded' || isComplete(snapshot);
-  const verdicts = Object.entries({ ...verdictsOf(progress, message, isDone), ...(isSought && !isDone && sought) });
+  const verdicts = Object.entries({
+    ...verdictsOf(progress, message, isDone, isBeingDeleted(snapshot) && progress.reason !== 'KeepingData'),
+    ...(isSought && !isDone && sought),
+  });
   return withoutUndefined<EtcdSnapshotStatus>({
     ...content,
     ...failedBefore(snapshot),
@@ -78,8 +81,13 @@ const sought: Record<string, Verdict> = {
   },
 };
 
-/** By kstatus, a snapshot is Ready when it is complete. */
-function verdictsOf({ kind, reason }: SnapshotProgress, message: string, hasData: boolean): Record<string, Verdict> {
+/** By kstatus, a snapshot is Ready when it is complete. `isDeleting`: for `hasDeletionBegun`, also while an attempt has failed. */
+function verdictsOf(
+  { kind, reason }: SnapshotProgress,
+  message: string,
+  hasData: boolean,
+  isDeleting: boolean,
+): Record<string, Verdict> {
   const is = (isSo: boolean, no: string = reason): Verdict => ({
     status: isSo ? 'True' : 'False',
     reason: isSo ? reason : no,
@@ -89,7 +97,7 @@ function verdictsOf({ kind, reason }: SnapshotProgress, message: string, hasData
     Ready: is(kind === 'succeeded'),
     Reconciling: is(kind === 'inProgress'),
     Stalled: is(kind === 'stalled' || kind === 'failed', 'NotStalled'),
-    Complete: is(hasData),
+    Complete: { ...is(hasData), ...(isDeleting && { reason: 'DeletingSnapshot' }) },
   };
 }
 

@@ -32,6 +32,11 @@ async function deleteSnapshot(name = at.name): Promise<void> {
   await ground.others.delete(etcdSnapshots, { ...at, name }, found?.metadata?.uid ?? '');
 }
 
+async function end<T extends KubeObject>(kind: Kind<T>, name: string): Promise<void> {
+  const { metadata } = await ground.others.get(kind, { name });
+  await ground.others.delete(kind, { name }, metadata?.uid ?? '');
+}
+
 const tasks = async () => (await ground.agents()).map(taskOf);
 const told = () => operator.events.map(({ reason, message }) => `${reason}: ${message}`).at(-1);
 
@@ -76,6 +81,46 @@ test('while the store refuses, the EtcdSnapshot stays and says why, until the po
   await ground.others.patch(etcdSnapshots, at, { spec: { deletionPolicy: 'Retain' } });
   await operator.pass();
   expect(await ground.snapshot()).toBeUndefined();
+});
+
+describe('after an agent has begun', () => {
+  beforeEach(async () => {
+    await deleteSnapshot();
+    await operator.pass();
+    await ground.agentsAnswer(refusal('StoreRefused'));
+    await operator.pass();
+    await ground.agentsAre({});
+  });
+
+  test('the next attempt follows also if the newer EtcdSnapshot is gone', async () => {
+    await deleteSnapshot('second');
+    ground.now += 10_000;
+    await operator.pass();
+    expect(await tasks()).toMatchObject([{ kind: 'Delete' }]);
+  });
+
+  test.each<[string, () => Promise<unknown>]>([
+    ['the namespace is being deleted', () => end(namespaces, at.namespace)],
+    ['the policy is Retain', () => ground.others.patch(etcdSnapshots, at, { spec: { deletionPolicy: 'Retain' } })],
+  ])('nothing says that the data stays if %s', async (_, stop) => {
+    await stop();
+    await operator.pass();
+    expect([await ground.snapshot(), await ground.agents()]).toEqual([undefined, []]);
+    expect(operator.events.at(-1)?.reason).toBe('DeletingSnapshot');
+    expect(told()).toMatchSnapshot();
+  });
+});
+
+test('the policy Retain for a moment is no decision to delete the newest snapshot', async () => {
+  const setPolicy = (deletionPolicy: string) => ground.others.patch(etcdSnapshots, at, { spec: { deletionPolicy } });
+  for (const name of ['second', 'first']) await deleteSnapshot(name);
+  await setPolicy('Retain');
+  let writes = 0;
+  await new Snapshots(ground, (_, go) => ((writes += 1) > 1 ? Promise.reject(new Error('stopped')) : go())).pass();
+  expect(await ground.snapshot()).toBeDefined();
+  await setPolicy('Delete');
+  await operator.pass();
+  expect([await ground.snapshot(), await ground.agents()]).toEqual([undefined, []]);
 });
 
 describe('of a snapshot that is not complete', () => {
@@ -133,11 +178,6 @@ describe('of a snapshot that is not complete', () => {
 });
 
 describe('the data stays', () => {
-  async function end<T extends KubeObject>(kind: Kind<T>, name: string): Promise<void> {
-    const { metadata } = await ground.others.get(kind, { name });
-    await ground.others.delete(kind, { name }, metadata?.uid ?? '');
-  }
-
   test.each<[string, () => Promise<unknown> | undefined]>([
     ['while the namespace is being deleted', () => end(namespaces, at.namespace)],
     ['while the CRD is being deleted', () => end(definitions, 'etcdsnapshots.etcdoperator.dev')],

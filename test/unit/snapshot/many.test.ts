@@ -41,13 +41,13 @@ beforeEach(async () => {
   operator = new Snapshots(ground);
 });
 
-/** Returns their names, the oldest first. */
-async function createComplete(count: number, more: ObjectMeta = {}): Promise<readonly string[]> {
+/** Returns their names, the oldest first if `stepMs` is positive. */
+async function createComplete(count: number, more: ObjectMeta = {}, stepMs = 1_000): Promise<readonly string[]> {
   const names = Array.from({ length: count }, (_, index) => `n${String(1000 + index)}`);
   for (const [index, name] of names.entries()) {
     const metadata = { ...at, name, finalizers: [snapshotFinalizer], ...more };
     await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ deletionPolicy: 'Delete' }) });
-    const time = rfc3339(ground.now + index * 1_000);
+    const time = rfc3339(ground.now + index * stepMs);
     const content = {
       clusterID: 'cafe',
       location: { destination, manifest: name },
@@ -74,6 +74,26 @@ test('many deletions need one list and a few Pods at a time, and hold up no new 
   }
   const { items } = await ground.others.list(etcdSnapshots, {});
   expect([items.map(({ metadata }) => metadata?.name), lists]).toEqual([[newest, 'today'], 1]);
+});
+
+test.each([
+  ['last', 1_000],
+  ['first', -1_000],
+])('of all that are deleted at once, only the newest keeps its data, if its pass is the %s', async (_, stepMs) => {
+  const names = await createComplete(12, {}, stepMs);
+  for (const name of names) ground.others.deleteBy(etcdSnapshots, { ...at, name }, 'Background');
+  const deleted = new Set<string>();
+  const reasons: string[] = [];
+  for (let round = 0; round < 6; round += 1) {
+    const restarted = new Snapshots(ground);
+    await restarted.pass();
+    reasons.push(...restarted.events.map(({ reason }) => reason));
+    for (const pod of await ground.agents()) deleted.add(Object(taskOf(pod)).manifest);
+    await ground.agentsAnswer({ ok: true });
+  }
+  expect(names.filter((name) => !deleted.has(name))).toEqual([stepMs > 0 ? names.at(-1) : names[0]]);
+  expect(reasons.filter((reason) => reason === 'KeepingData')).toHaveLength(1);
+  expect((await ground.others.list(etcdSnapshots, {})).items).toEqual([]);
 });
 
 test('Pods that stay after somebody has removed finalizers hold up no deletion for ever', async () => {

@@ -41,6 +41,13 @@ export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   snapshot.spec.deletionPolicy === 'Delete' &&
   placeOf(snapshot) !== undefined;
 
+/**
+ * An agent has possibly deleted data. The reason of the condition Complete remembers this, because the newer EtcdSnapshot that has allowed it can go.
+ * The data of that one stays, or that of a still newer one.
+ */
+export const hasDeletionBegun = ({ status }: EtcdSnapshot): boolean =>
+  status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === 'DeletingSnapshot') === true;
+
 /** An EtcdSnapshot with another UID has stored the data. That one can still exist, also in another Kubernetes cluster. */
 export function isCopy(snapshot: EtcdSnapshot): boolean {
   const own = ownNames(placeOf(snapshot)?.manifest ?? '');

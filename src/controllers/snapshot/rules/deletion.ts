@@ -2,23 +2,28 @@
 import type { DeletionTask } from '../../../agent/task.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
-import { attempt, beginAgent, remove, type Work } from './attempt.ts';
+import { attempt, beginAgent, idleMs, remove, type Work } from './attempt.ts';
 import type { Keeps, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
-import { deletedAt, limitMinutes, placeOf } from '../assess/state.ts';
+import { deletedAt, hasDeletionBegun, limitMinutes, placeOf } from '../assess/state.ts';
 
 export function deletion(o: ObservedSnapshot): SnapshotPlan {
   const { spec, status } = o.snapshot;
   const location = placeOf(o.snapshot);
-  if (spec.deletionPolicy !== 'Delete' || location === undefined) {
-    return release(o, 'DeletingSnapshot', 'No data is deleted with this EtcdSnapshot.');
-  }
-  if (o.keeps !== undefined) return release(o, 'KeepingData', `The data stays in the store: ${whys[o.keeps]}.`);
+  if (location === undefined) return release(o, 'DeletingSnapshot', 'No data is deleted with this EtcdSnapshot.');
+  if (spec.deletionPolicy !== 'Delete') return keep(o, 'the deletion policy is Retain');
+  if (o.isNeededAsNewest === true) return { steps: [], againMs: idleMs };
+  if (o.keeps !== undefined) return keep(o, whys[o.keeps]);
   const decided = attempt(o, workOf(o, location));
   return status?.location === undefined && isHopeless(o, decided)
     ? release(o, 'KeepingData', 'The store possibly has a part of the data: the operator could not delete it.')
     : decided;
 }
+
+const keep = (o: ObservedSnapshot, why: string): SnapshotPlan =>
+  hasDeletionBegun(o.snapshot)
+    ? release(o, 'DeletingSnapshot', `The deletion stops: ${why}. An agent has possibly deleted data already.`)
+    : release(o, 'KeepingData', `The data stays in the store: ${why}.`);
 
 /** A wrong store never had any data. So the EtcdSnapshot does not wait until somebody corrects the store. */
 const isHopeless = ({ now, snapshot }: ObservedSnapshot, { progress }: SnapshotPlan): boolean =>
