@@ -537,6 +537,7 @@ test/unit/snapshot/deletion.test.ts:
   - the data of snapshots outlives the CRD
   - in doubt the data of a snapshot stays
   - the newest good snapshot of a cluster stays
+  - no agent begins to delete a snapshot that a restore names
   - the operator never says that data stays after an agent has begun to delete it
   - a new cluster with the same name does not make old snapshots worthless
   - a corrupt snapshot does not make an older good one worthless

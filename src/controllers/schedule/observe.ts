@@ -1,14 +1,14 @@
 // One observation of a schedule: all reads of a pass.
 import { briefSnapshot } from '../../crd/brief-snapshot.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import { etcdClusters, etcdOperations, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
+import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
-import { openRestore } from '../../crd/recovery.ts';
 import { orAbsent } from '../../kube/absent.ts';
-import type { Kube, Name } from '../../kube/kube.ts';
+import type { Name } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
 import type { PassSources } from '../passes.ts';
+import { restoredNow } from '../snapshot/restored.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { toDelete } from './snapshots.ts';
 
@@ -37,17 +37,6 @@ export async function observeSchedule(
   };
   // Only then, because a namespace can have thousands of EtcdOperations.
   return toDelete(observed).length === 0 ? observed : { ...observed, restoring: await restoredNow(kube, namespace) };
-}
-
-/** The names of the EtcdSnapshots whose data a cluster still needs: an open EtcdOperation, or a cluster that has not started yet, names them. */
-async function restoredNow(kube: Kube, namespace: string): Promise<readonly string[]> {
-  const [operations, clusters] = await Promise.all([
-    kube.list(etcdOperations, { namespace }),
-    kube.list(etcdClusters, { namespace }),
-  ]);
-  const open = operations.items.filter(({ status }) => status?.completionTime === undefined);
-  const restores = [...open.map(({ spec }) => spec.restore), ...clusters.items.map(openRestore)];
-  return restores.flatMap((restore) => restore?.snapshotName ?? []);
 }
 
 function lastDeletion(items: readonly KubeObject[]): Pick<ObservedSchedule, 'deletingSince'> {

@@ -21,6 +21,7 @@ import { agentAppName } from './desired/agent-pod.ts';
 import { settingsAt } from './desired/kept-settings.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
 import { hasSnapshot } from './others.ts';
+import { restoredNow } from './restored.ts';
 import {
   deletesData,
   hasDeletionBegun,
@@ -51,7 +52,15 @@ export async function observeSnapshot(
   if (agents.length === 0 && !isBeingDeleted(snapshot) && (await isNamespaceEnding(kube, at.namespace)))
     return { now: now(), snapshot, agents, members: [], isNamespaceEnding: true };
   const observed = await observeForWork(sources, snapshot, agents);
-  return (await mustWait(kube, observed)) ? { ...observed, isCrowded: true } : observed;
+  if (await mustWait(kube, observed)) return { ...observed, isCrowded: true };
+  return (await isRestored(kube, observed)) ? { ...observed, isRestored: true } : observed;
+}
+
+/** Only before an agent deletes data, because a namespace can have thousands of EtcdOperations. */
+async function isRestored(kube: Kube, { snapshot, agents, keeps }: ObservedSnapshot): Promise<boolean> {
+  if (agents.length > 0 || keeps !== undefined || !isComplete(snapshot) || !deletesData(snapshot)) return false;
+  const { namespace = '', name = '' } = snapshot.metadata ?? {};
+  return (await restoredNow(kube, namespace)).includes(name);
 }
 
 async function observeForWork(

@@ -24,6 +24,8 @@ export interface ObservedSnapshot {
   readonly isSought?: true;
   /** The namespace has enough agents. Never for a snapshot that is to be taken. */
   readonly isCrowded?: true;
+  /** The EtcdSnapshot is being deleted, but a restore still needs its data. */
+  readonly isRestored?: true;
   /** Kubernetes accepts no new Pod there. */
   readonly isNamespaceEnding?: true;
   /** Why the data stays in the store when the EtcdSnapshot is deleted. Absent: nothing speaks against the deletion policy. */

@@ -4,6 +4,7 @@ import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { snapshotFinalizer } from '../../../src/crd/labels.ts';
 import { definitions, namespaces, pods, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
 import { at, destination, refusal, SnapshotGround, Snapshots, stored, taskOf } from '../../support/snapshots.ts';
+import { exampleSpec } from '../desired/example.ts';
 
 let ground: SnapshotGround;
 let operator: Snapshots;
@@ -81,6 +82,19 @@ test('while the store refuses, the EtcdSnapshot stays and says why, until the po
   await ground.others.patch(etcdSnapshots, at, { spec: { deletionPolicy: 'Retain' } });
   await operator.pass();
   expect(await ground.snapshot()).toBeUndefined();
+});
+
+test('the deletion waits for a restore that names the snapshot', async () => {
+  const restored = { ...at, name: 'new' };
+  const spec = exampleSpec({ bootstrap: { restore: { source: 'Snapshot', snapshotName: at.name } } });
+  await ground.others.create(etcdClusters, { metadata: restored, spec });
+  await deleteSnapshot();
+  await operator.pass();
+  expect(await tasks()).toEqual([]);
+  expect(told()).toMatchSnapshot();
+  ground.others.remove(etcdClusters, restored);
+  await operator.pass();
+  expect(await tasks()).toMatchObject([{ kind: 'Delete' }]);
 });
 
 describe('after an agent has begun', () => {

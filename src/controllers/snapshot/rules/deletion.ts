@@ -2,7 +2,7 @@
 import type { DeletionTask } from '../../../agent/task.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
-import { attempt, beginAgent, idleMs, remove, type Work } from './attempt.ts';
+import { attempt, beginAgent, idleMs, remove, waiting, type Work } from './attempt.ts';
 import type { Keeps, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
 import { deletedAt, hasDeletionBegun, limitMinutes, placeOf } from '../assess/state.ts';
@@ -14,6 +14,8 @@ export function deletion(o: ObservedSnapshot): SnapshotPlan {
   if (spec.deletionPolicy !== 'Delete') return keep(o, 'the deletion policy is Retain');
   if (o.isNeededAsNewest === true) return { steps: [], againMs: idleMs };
   if (o.keeps !== undefined) return keep(o, whys[o.keeps]);
+  if (o.isRestored === true)
+    return waiting('DeletingSnapshot', 'The data is deleted when no open restore names this EtcdSnapshot any more.');
   const decided = attempt(o, workOf(o, location));
   return status?.location === undefined && isHopeless(o, decided)
     ? release(o, 'KeepingData', 'The store possibly has a part of the data: the operator could not delete it.')
