@@ -7,6 +7,7 @@ import { StoreError } from '../errors.ts';
 import type { Store } from '../stores/store.ts';
 import { Failure, refusal } from './failure.ts';
 import { readManifest, writeManifest } from './manifest.ts';
+import { latest } from './member.ts';
 import { rejectedName } from './names.ts';
 import { onceStarted, type Patience } from './once-started.ts';
 import type { Answer, CompareTask, Manifest } from './task.ts';
@@ -19,8 +20,9 @@ export async function compareRestored(task: CompareTask, tools: CompareTools): P
   const manifest = await readManifest(task.manifest, tools.store);
   const { hashKV } = manifest;
   if (hashKV === undefined) throw new Failure('SnapshotInterrupted', 'The snapshot has no hash to compare with.');
+  const revision = manifest.revision === hashKV.compactRevision ? String(latest) : hashKV.revision;
   // The first answer counts, also if it is an error.
-  const answer = await onceStarted(() => askHash(task.peerURL, hashKV.revision), tools, manifest.database.size);
+  const answer = await onceStarted(() => askHash(task.peerURL, revision), tools, manifest.database.size);
   if (hashIn(answer) === hashKV.hash) return { ok: true };
   await reject(tools.store, task.manifest, manifest);
   const found = hashIn(answer) ?? answer.trim();

@@ -77,6 +77,9 @@ export async function firstHash(etcd: MemberCalls, member: ReadyMember): Promise
   return hash;
 }
 
+/** A quiet cluster has compacted its last revision. Asked for that one by its number, etcd gives its hash from before the compaction, or refuses. */
+export const latest = 0n;
+
 /** A hash says something about the snapshot only if both forgot the same revisions. */
 export async function matchingHash(
   etcd: MemberCalls,
@@ -85,9 +88,9 @@ export async function matchingHash(
   { revision, compactRevision }: Contents,
 ): Promise<Pick<Manifest, 'hashKV'> & { readonly warning?: string }> {
   const stands = 'warning' in first ? first.lasts : first.compactRevision === compactRevision;
-  const hash = stands ? first : await hashOf(etcd, member, revision);
+  const hash = stands ? first : await hashOf(etcd, member, revision === compactRevision ? latest : revision);
   if ('warning' in hash) return allowWithout(member, hash);
-  if (hash.compactRevision !== compactRevision) return allowWithout(member, compacted);
+  if (hash.compactRevision !== compactRevision || hash.revision > revision) return allowWithout(member, compacted);
   return { hashKV: { hash: hash.hash, revision: String(hash.revision), compactRevision: String(compactRevision) } };
 }
 

@@ -64,7 +64,7 @@ export function restoreContract(minor: Minor): void {
       }
     }
 
-    async function take(place: Place, recipients: readonly string[]) {
+    async function take(place: Place, recipients: readonly string[], store = saved) {
       const { clusterID, memberID } = (await ground.etcd.status(place)).header;
       const answer = await takeSnapshot(
         {
@@ -80,7 +80,15 @@ export function restoreContract(minor: Minor): void {
           startTime: '2026-12-18T03:00:00Z',
           earliestTime: '2026-12-18T03:00:00Z',
         },
-        { ...tools, etcd: ground.etcd, openSnapshot: snapshotOpener(), now: Date.now, connectMs: 0, silenceMs: 20_000 },
+        {
+          ...tools,
+          store,
+          etcd: ground.etcd,
+          openSnapshot: snapshotOpener(),
+          now: Date.now,
+          connectMs: 0,
+          silenceMs: 20_000,
+        },
       );
       if (!answer.ok || answer.manifest === undefined) throw new Error(JSON.stringify(answer));
       return { manifest: answer.manifest, manifestName: answer.manifestName ?? '' };
@@ -98,13 +106,17 @@ export function restoreContract(minor: Minor): void {
     });
 
     /** Fetch, the tool of etcd, Finish, and a start with a ticket that cannot create a cluster. */
-    async function restore(place: Place, revisionJump: number): Promise<void> {
+    async function restore(
+      place: Place,
+      revisionJump: number,
+      { store, ...found } = { store: saved, manifest, manifestName },
+    ): Promise<void> {
       const task = taskFor(place);
-      expect(await fetchSnapshot(task, tools)).toEqual({ ok: true, manifest, manifestName });
+      expect(await fetchSnapshot(task, { ...tools, store })).toEqual({ ok: true, ...found });
       const { name, peerURL } = place;
       const { version, folder } = task;
       await runRestore(minor, { version, name, peerURL, folder, token: name, revisionJump });
-      const done = { ok: true, isRestored: true, manifest, manifestName };
+      const done = { ok: true, isRestored: true, ...found };
       const last = { ...task, kind: 'Finish', auth: 'Keep' } as const;
       expect(await finishRestore(last)).toEqual(done);
       expect(await finishRestore(last)).toEqual(done);
@@ -139,6 +151,24 @@ export function restoreContract(minor: Minor): void {
       await ground.damage(place, 'key-1');
       ground.start(place, voidedTicket(place, { token: 'proven' }));
       await expect(compareRestored(task, comparing)).rejects.toMatchObject({ reason: 'VerificationFailed' });
+    });
+
+    test('the snapshot of a quiet cluster, which has compacted all its revisions, can be proven', async () => {
+      const [quiet, place, store] = [ground.place('quiet'), ground.place('quiet-again'), new MemoryStore()];
+      ground.start(quiet, { state: 'new', members: [quiet], token: 'quiet' });
+      await ready(quiet);
+      for (const key of ['a', 'b', 'a']) await ground.write(quiet, key);
+      await ground.etcd.compact(quiet, (await ground.etcd.status(quiet)).header.revision);
+      const taken = await take(quiet, [], store);
+      await ground.stop(quiet);
+      const { revision } = taken.manifest;
+      expect(taken.manifest.hashKV).toMatchObject({ revision, compactRevision: revision });
+      await restore(place, 0, { ...taken, store });
+      const destination = { type: 'VolumeClaim' } as const;
+      const task = { kind: 'Compare', destination, manifest: taken.manifestName, peerURL: place.peerURL } as const;
+      expect(await compareRestored(task, { store, stopping: tools.stopping, patienceMs: 20_000 })).toEqual({
+        ok: true,
+      });
     });
 
     test('a jump of revisions keeps all keys, and the member accepts writes', async () => {

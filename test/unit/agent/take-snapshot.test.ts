@@ -179,8 +179,18 @@ describe('the hash', () => {
   test('of a database without compactions has the compaction 0', async () => {
     file = databaseFile('3.7-new');
     revision = 1n;
+    member = { ...status, header: { ...status.header, revision } };
     hashes = () => ({ hash: 9, compactRevision: -1n });
     expect(await take()).toMatchObject({ manifest: { hashKV: { compactRevision: '0' }, compactRevision: '0' } });
+  });
+
+  test('is absent if it covers writes that the snapshot does not have', async () => {
+    file = databaseFile('3.7-new');
+    revision = 1n;
+    hashes = () => ({ hash: 9, compactRevision: -1n });
+    const answered = await take();
+    expect(answered).toMatchObject({ ok: true, manifest: { revision: '1' } });
+    expect(answered).not.toHaveProperty('manifest.hashKV');
   });
 
   test('is not computed by a leader with much data', async () => {
