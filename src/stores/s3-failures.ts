@@ -130,10 +130,11 @@ function failureOfOther(error: unknown, status: number, { endpoint }: Details): 
   const words = 'The answer is not one of S3';
   if (status >= 500) return { status, words };
   const isPlain = endpoint?.startsWith('http:') === true && status <= 400;
-  return { status, words, advice: isPlain ? 'Check whether `s3.endpoint` needs https' : checkAddress };
+  return { status, words, advice: isPlain ? checkScheme : checkAddress };
 }
 
 const checkAddress = 'Check `s3.endpoint` and `s3.pathStyle`';
+const checkScheme = 'Check whether `s3.endpoint` needs https';
 const checkEncryption = 'Check `s3.encryption` and `s3.kmsKeyID`';
 const checkKeys = 'Check the Secret that `s3.credentialsSecret` names';
 
@@ -152,16 +153,20 @@ const adviceByName: ReadonlyMap<string, string> = new Map([
 ]);
 
 function adviceWithoutAnswer(error: ConnectionError, { endpoint, pathStyle, bucket }: Details): string | undefined {
-  const trouble = troubleOf(error);
+  const { code }: { code?: unknown } = Object(error.cause);
+  // A DNS server without a way out of the cluster fails for each name that it does not know.
+  const trouble = code === 'EAI_AGAIN' ? 'host' : troubleOf(error);
   if (endpoint === undefined && trouble === 'host') return 'Check `s3.region`, or set `s3.endpoint`';
   const hasBucket = !pathStyle && error.host.startsWith(`${bucket}.`);
   if (hasBucket && (trouble === 'host' || trouble === 'name'))
     return 'Set `s3.pathStyle` to true, or check `s3.endpoint`';
-  return trouble === undefined ? adviceForPort(error.cause) : adviceByTrouble[trouble];
+  return trouble === undefined ? adviceForPort(code, endpoint) : adviceByTrouble[trouble];
 }
 
-const adviceForPort = (error: unknown): string | undefined =>
-  Object(error).code === 'ECONNREFUSED' ? 'Check the port in `s3.endpoint`' : undefined;
+function adviceForPort(code: unknown, endpoint = ''): string | undefined {
+  if (code === 'ECONNRESET' && endpoint.startsWith('http:')) return checkScheme;
+  return code === 'ECONNREFUSED' ? 'Check the port in `s3.endpoint`' : undefined;
+}
 
 const adviceByTrouble: Readonly<Record<Trouble, string>> = {
   host: 'Check the host in `s3.endpoint`',

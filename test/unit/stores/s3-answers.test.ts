@@ -105,6 +105,16 @@ describe('the message leads to the field', () => {
     expect(told).toMatchObject(naming(field));
     expect(told).toMatchObject(naming(hostname));
   });
+
+  test.each([
+    ['a DNS server that knows only the cluster', 'EAI_AGAIN', 'backups.s3', '`s3.pathStyle`'],
+    ['a DNS server that fails', 'EAI_AGAIN', 's3', 'host in `s3.endpoint`'],
+    ['http at a port for TLS', 'ECONNRESET', 's3', 'https'],
+  ])('without an answer: %s', (_, code, host, field) => {
+    const details = { bucket: 'backups', endpoint: 'http://s3', pathStyle: host === 's3' };
+    const { advice } = failureOf(new ConnectionError(host, Object.assign(new Error(code), { code })), details);
+    expect(advice).toContain(field);
+  });
 });
 
 describe.each<[string, Answer]>([
