@@ -38,7 +38,9 @@ export interface Bucket {
 }
 
 export async function connect(details: Details, folders: SecretFolders, { silenceMs }: Patience): Promise<Bucket> {
-  const { credentialsSecret, caSecret } = details;
+  const { credentialsSecret, caSecret, endpoint } = details;
+  if (endpoint !== undefined && !URL.canParse(endpoint))
+    throw new StoreError('Refused', 'The host or the port in `s3.endpoint` is not valid');
   const keys = credentialsSecret === undefined ? undefined : await keysIn(folders.credentials, credentialsSecret);
   const ca = caSecret === undefined ? undefined : await caIn(folders.ca, caSecret);
   const handler = new Handler(trusting(ca), silenceMs);

@@ -85,6 +85,7 @@ export function isUnknownRequest(error: unknown): boolean {
 export function failureOf(error: unknown, details: Details): Failure {
   if (error instanceof IdentityError) return failureOfIdentity(error.cause);
   if (error instanceof ConnectionError) return { advice: adviceWithoutAnswer(error, details) };
+  if (Object(error).name === 'EndpointError') return { code: 'Refused', advice: checkSettings };
   const { status, name, region } = answerIn(error);
   if (status === undefined) return {};
   if (name === undefined) return failureOfOther(error, status, details);
@@ -134,6 +135,7 @@ function failureOfOther(error: unknown, status: number, { endpoint }: Details): 
 }
 
 const checkAddress = 'Check `s3.endpoint` and `s3.pathStyle`';
+const checkSettings = 'Check `s3.endpoint`, `s3.region` and `backup.agent.env`';
 const checkScheme = 'Check whether `s3.endpoint` needs https';
 const checkEncryption = 'Check `s3.encryption` and `s3.kmsKeyID`';
 const checkKeys = 'Check the Secret that `s3.credentialsSecret` names';

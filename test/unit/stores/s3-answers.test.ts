@@ -106,6 +106,14 @@ describe('the message leads to the field', () => {
     expect(told).toMatchObject(naming(hostname));
   });
 
+  test.each<[Partial<Details>, string]>([
+    [{ endpoint: 'http://127.0.0.1:99999' }, '`s3.endpoint`'],
+    [{ region: 'fips-us-east-1' }, '`s3.region`'],
+  ])('%j, of which the library makes no request, is no outage', async (details, field) => {
+    const listed = open(details).then((store) => store.list('a'));
+    await expect(listed).rejects.toMatchObject({ code: 'Refused', ...naming(field) });
+  });
+
   test.each([
     ['a DNS server that knows only the cluster', 'EAI_AGAIN', 'backups.s3', '`s3.pathStyle`'],
     ['a DNS server that fails', 'EAI_AGAIN', 's3', 'host in `s3.endpoint`'],
