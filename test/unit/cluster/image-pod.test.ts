@@ -102,7 +102,11 @@ describe('facts', () => {
       'have the reason why an image cannot be pulled or does not run',
       shown(
         waits('ErrImagePull', 'rpc error: code = NotFound desc = no such tag'),
-        ended(128, { reason: 'StartError', message: 'no such file' }),
+        ended(128, {
+          reason: 'StartError',
+          message:
+            'failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: error setting cgroup config for procHooks process: no such file',
+        }),
       ),
       {},
       [

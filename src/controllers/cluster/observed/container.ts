@@ -168,9 +168,16 @@ export const endOf = ({ exitCode, message }: Terminated): ContainerEnd =>
 function endInWords({ reason, message, exitCode }: Terminated, program = 'etcd'): string {
   const how = reason === undefined || reason === 'Error' ? '' : ` (${reason})`;
   // The kernel ends a process in the middle of its work, so the last words say nothing about the cause.
-  const why = reason === 'OOMKilled' ? 'it needs more memory' : withoutEnd(lastWords(message).slice(0, 500));
+  const why =
+    reason === 'OOMKilled'
+      ? 'it needs more memory'
+      : withoutEnd(lastWords(message).replace(layersOfRuntime, '').slice(0, 500));
   return `${program} ended with code ${String(exitCode ?? 'unknown')}${how}${why === '' ? '' : `: ${why}`}`;
 }
+
+/** Each layer of containerd and runc says that it has failed. A message then has no room for the cause, which is last. */
+const layersOfRuntime =
+  /^((failed to create \w+ task|[\w ]+ create failed|unable to start container process|error during container init|error setting cgroup config for \w+ process): )+/;
 
 /** Removes full stops and spaces from the end: our own sentence continues there. */
 const withoutEnd = (words: string): string => words.replace(/[\s.]+$/, '');

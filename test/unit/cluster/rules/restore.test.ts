@@ -123,6 +123,23 @@ table(rule, {
   },
 });
 
+test.each([[['shop-x']], [['shop-x', 'shop-y']]])(
+  'a failed copy of %j asks for a correction before any loss',
+  (survivors) => {
+    const failed = withPod(waiting, { state: 'failed', message: 'copy ended with code 128' });
+    const record = { ...firstMembers, size: 1, members: [nameOf('a')], survivors };
+    const o = withStatus({ bootstrap: record })(born(failed));
+    const input = restorePodInput(o, record, failed);
+    const current = withPod(waiting, {
+      ...failed.restorePod,
+      podHash: input === undefined ? '' : restorePodHash(input),
+    });
+    const verdict = rule.decide({ ...o, members: [current] });
+    expect(verdict).toMatchObject({ kind: 'stalled', action: expect.stringContaining('`backup.agent`') });
+    expect(Object(verdict).action).toMatchSnapshot();
+  },
+);
+
 test('the restored member uses TLS from its first start: with users in its data, the operator has no other access', () => {
   const verdict = rule.decide(withSpec({ tls: tlsSpec('Require', 'Require') })(born()));
   const [step] = verdict?.kind === 'act' ? verdict.steps : [];

@@ -72,9 +72,11 @@ function growVolume(o: Observed, record: Bootstrap, m: Member): Verdict | undefi
 function otherSource(o: Observed, record: Bootstrap): string {
   const chosen = survivorOf(o, record) ?? '';
   const note = `annotate pvc ${chosen} --overwrite ${annotations.lastEntry}=0/0`;
-  return (record.survivors ?? []).length > 1
-    ? `To use the data of another member, run ${kubectl(o, note)}.`
-    : 'For a snapshot instead, delete the EtcdCluster, and create it again with `bootstrap.restore`.';
+  const other =
+    (record.survivors ?? []).length > 1
+      ? `use the data of another member, which can lack writes: run ${kubectl(o, note)}`
+      : 'go back to a snapshot, which loses all later writes: delete the EtcdCluster, and create it again with `bootstrap.restore`';
+  return `Correct a wrong setting of the Pod in the spec, for example in \`backup.agent\` or \`pod\`. Only if nothing helps, ${other}.`;
 }
 
 const newCluster = (o: Observed, record: Bootstrap): Purpose => ({
