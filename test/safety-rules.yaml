@@ -27,6 +27,7 @@ test/unit/agent/find-snapshot.test.ts:
 test/unit/agent/raft-log.test.ts:
   - a learner votes before it starts alone
 test/unit/agent/remove-snapshot.test.ts:
+  - a deletion at another address never succeeds without the data
   - the data stays while its manifest does
 test/unit/agent/restore.test.ts:
   - a restore never replaces other data

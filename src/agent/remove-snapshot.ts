@@ -2,13 +2,15 @@
 import { Bug, StoreError } from '../errors.ts';
 import type { Store } from '../stores/store.ts';
 import { Failure, refusal, storeError, wordsOf } from './failure.ts';
+import { readManifest } from './manifest.ts';
 import { dataNames, isManifest, ownNames, rejectedName } from './names.ts';
 import type { Answer, DeletionTask } from './task.ts';
 
-export async function removeSnapshot({ manifest }: DeletionTask, store: Store): Promise<Answer> {
+export async function removeSnapshot({ manifest, mustExist }: DeletionTask, store: Store): Promise<Answer> {
   const own = ownNames(manifest);
   if (own === undefined) throw new Bug(`"${manifest}" is not the name of a manifest`);
   const listed = await store.list(own).catch(refusal);
+  if (mustExist === true && (listed instanceof StoreError || listed.length === 0)) await readManifest(manifest, store);
   const byName = [manifest, rejectedName(manifest), ...dataNames(manifest)];
   const kept = await removeObjects(store, listed instanceof StoreError ? byName : listed.map(({ name }) => name));
   const uncleaned = await store.clean(own).catch(storeError);

@@ -62,6 +62,8 @@ export interface DeletionTask {
   readonly destination: Destination;
   /** The name of the manifest in the store. */
   readonly manifest: string;
+  /** The data is in one of two stores. Finding nothing is no success then. */
+  readonly mustExist?: true;
 }
 
 /** Finds the snapshot of an EtcdSnapshot that has lost its status. Changes nothing in the store. */

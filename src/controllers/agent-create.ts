@@ -3,11 +3,22 @@ import { isRefusal, KubeError } from '../errors.ts';
 import type { Kube } from '../kube/kube.ts';
 import { pods, serviceAccounts, type Pod } from '../kube/objects.ts';
 
+/** The ServiceAccount that took a snapshot can be gone. The refusal tells that, also if the operator is not allowed to read ServiceAccounts. */
+export function createAgentPod(kube: Kube, pod: Pod, accountOfToday?: string): Promise<Pod> {
+  return withPullSecrets(kube, pod).catch((error: unknown) => {
+    const { spec } = pod;
+    const name = spec?.serviceAccountName ?? '';
+    const isGone = isRefusal(error) && String(error).includes(`serviceaccount "${name}" not found`);
+    if (!isGone || spec === undefined || accountOfToday === undefined || accountOfToday === name) throw error;
+    return withPullSecrets(kube, { ...pod, spec: { ...spec, serviceAccountName: accountOfToday } });
+  });
+}
+
 /**
  * Kubernetes gives a Pod the pull Secrets of its ServiceAccount only if the Pod names none. Ours must not displace them: those of the operator
  * are possibly not in this namespace.
  */
-export function createAgentPod(kube: Kube, pod: Pod): Promise<Pod> {
+function withPullSecrets(kube: Kube, pod: Pod): Promise<Pod> {
   const { metadata: { namespace = '' } = {}, spec } = pod;
   if (spec?.imagePullSecrets === undefined) return kube.create(pods, pod);
   const { imagePullSecrets: own, serviceAccountName = '' } = spec;

@@ -42,15 +42,15 @@ const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotS
  */
 async function createAgent(
   kube: Kube,
-  { pod, ifRefused, withoutPriority, certificate }: Extract<SnapshotStep, { kind: 'CreateAgent' }>,
+  { pod, ifRefused, withoutPriority, accountOfToday, certificate }: Extract<SnapshotStep, { kind: 'CreateAgent' }>,
 ): Promise<void> {
   const namespace = pod.metadata?.namespace ?? '';
   const identity = certificate === undefined ? undefined : await issueIdentity(kube, namespace, certificate);
   const instead = (other: Pod | undefined, error: unknown): Promise<Pod> => {
     if (other === undefined || !isRefusal(error)) throw error;
-    return createAgentPod(kube, other);
+    return createAgentPod(kube, other, accountOfToday);
   };
-  const created = await createAgentPod(kube, pod)
+  const created = await createAgentPod(kube, pod, accountOfToday)
     .catch((error: unknown) => instead(ifRefused, error))
     .catch((error: unknown) =>
       // A policy that demands a priority would hide the cause.

@@ -33,6 +33,12 @@ test('the manifest is deleted before the data, and other snapshots stay', async 
   expect([...store.objects.keys()]).toEqual(others);
 });
 
+test('a store that must have the data, and has none, has deleted nothing', async () => {
+  const task = { kind: 'Delete', destination: { type: 'VolumeClaim' }, manifest, mustExist: true } as const;
+  expect(await removeSnapshot(task, store)).toEqual({ ok: true });
+  await expect(removeSnapshot(task, store)).rejects.toMatchObject({ reason: 'SnapshotNotFound' });
+});
+
 test.each(['', 'eu/', own, data, 'a_b.json'])(
   'nothing is deleted by "%s", which is not the name of a manifest',
   async (name) => {

@@ -8,6 +8,7 @@ import type { Pod } from '../../../kube/objects.ts';
 import { withFullStop } from '../../../values/sentence.ts';
 import { milliseconds, togetherMs } from '../../../values/time.ts';
 import { isCorrected, isLate, troubleOfWait } from '../../agent-state.ts';
+import { editAdvice } from '../../same-store.ts';
 import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { survivorOf } from '../assess/survivor.ts';
 import { hasCertificates } from '../assess/tls.ts';
@@ -222,16 +223,17 @@ function tryAgain(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts
 const failed = (o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts): Held =>
   cannotRestore(purpose, pod.reason ?? 'RestoreFailed', whyFailed(pod), {
     next: 'The operator tries again every minute.',
-    action: `${[whatToFix(pod.reason), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
+    action: `${[whatToFix(pod.reason, purpose.record), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
   });
 
 /** Without the last full stop. */
 const whyFailed = ({ message }: RestorePodFacts): string => message.replace(/[\s.]+$/, '');
 
-const whatToFix = (reason: Reason | undefined): string =>
-  reason === 'SnapshotUnclear'
-    ? 'Name the snapshot that you want: set `location.manifest`.'
-    : 'Fix what the message names.';
+function whatToFix(reason: Reason | undefined, { restore }: Bootstrap): string {
+  if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
+  const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
+  return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? editAdvice : ''}`.trim();
+}
 
 function working(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts & Pick<Work, 'doing'>): Held {
   const { node = '' } = pod;

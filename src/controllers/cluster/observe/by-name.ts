@@ -38,6 +38,7 @@ import {
 } from '../observed/restore.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
 import { fromSnapshots } from './snapshot-lists.ts';
+import { withUsableWay } from './way-to-snapshot.ts';
 
 export interface Around {
   /** By name. Without those that the operator is not allowed to read. */
@@ -203,15 +204,16 @@ export function protectionOf(
 export async function observeRestore(
   kube: Kube,
   agents: AgentSource,
-  { metadata, spec, status }: EtcdCluster,
+  cluster: EtcdCluster,
   now: number,
 ): Promise<RestoreSource | undefined> {
+  const { metadata, spec, status } = cluster;
   const restore = restoreIn(spec, status);
   if (restore === undefined && !isWithoutQuorum(status)) return undefined;
   const namespace = metadata?.namespace ?? '';
   const [program, source, best] = await Promise.all([
     programOf(kube, agents),
-    restore && findSource(kube, namespace, restore, now),
+    restore && findSource(kube, cluster, restore, now),
     status && isAllLost(status) ? findLastResort(kube, namespace, status, now) : undefined,
   ]);
   return withoutUndefined<RestoreSource>({ program, ...source, ...best });
@@ -253,9 +255,13 @@ function restoreIn(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Re
 const hasPossiblyStarted = (status: EtcdCluster['status']): boolean =>
   status?.clusterID !== undefined || status?.bootstrap?.startTime !== undefined;
 
-async function findSource(kube: Kube, namespace: string, restore: Restore, now: number): Promise<Source> {
-  const { location, snapshotName, scheduleName: name = '' } = restore;
-  if (location !== undefined) return { location };
+async function findSource(kube: Kube, cluster: EtcdCluster, restore: Restore, now: number): Promise<Source> {
+  if (restore.location !== undefined) return { location: restore.location };
+  return withUsableWay(kube, cluster, await findSnapshot(kube, cluster.metadata?.namespace ?? '', restore, now));
+}
+
+async function findSnapshot(kube: Kube, namespace: string, restore: Restore, now: number): Promise<Source> {
+  const { snapshotName, scheduleName: name = '' } = restore;
   if (snapshotName !== undefined)
     return sourceOfSnapshot(await orUnknown(kube.get(etcdSnapshots, { namespace, name: snapshotName })));
   const schedule = await orUnknown(kube.get(etcdSnapshotSchedules, { namespace, name }));

@@ -1,6 +1,7 @@
 // The Pod that restores a snapshot to the volume of the first member, and where the snapshot is. Pure.
 import type { Answer, FailureReason, LastEntry } from '../../../agent/task.ts';
 import { isCorrupt, withMoreHistory } from '../../../agent/wanted.ts';
+import type { Destination } from '../../../crd/destination.ts';
 import type { EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
@@ -13,6 +14,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { answerIn } from '../../agent-answer.ts';
 import type { Program } from '../../agent-container.ts';
 import { explained, isOver, troubleOfOthers, waitOf, type Wait } from '../../agent-state.ts';
+import { editedWay } from '../../same-store.ts';
 import { copyContainer, readingStep, restoreSteps, type SnapshotLocation } from '../desired/restore-pod.ts';
 import { hasEnded, stateOf, troubleOfOnce } from './container.ts';
 import type { Task } from './operation.ts';
@@ -61,12 +63,20 @@ export function restoreAsked(tasks: readonly Task[], clusterID: string | undefin
     : { operation: first.operation, restore, createdAt: first.createdAt };
 }
 
-export type Source = Pick<RestoreSource, 'location' | 'awaited' | 'unclear'>;
+export type Source = Pick<RestoreSource, 'location' | 'awaited' | 'unclear'> & {
+  /** The destination that a person has set in the EtcdSnapshot since then. */
+  readonly edited?: Destination;
+};
+
+function dataOf(snapshot: EtcdSnapshot | undefined): Source {
+  const location = snapshot?.status?.location;
+  if (snapshot === undefined || location === undefined) return {};
+  return withoutUndefined<Source>({ location, edited: editedWay(location.destination, snapshot) });
+}
 
 export function sourceOfSnapshot(snapshot: EtcdSnapshot | undefined): Source {
   if (snapshot === undefined) return {};
-  const { result, location } = snapshot.status ?? {};
-  return result === 'Succeeded' ? withoutUndefined({ location }) : { awaited: awaitedOf(snapshot) };
+  return snapshot.status?.result === 'Succeeded' ? dataOf(snapshot) : { awaited: awaitedOf(snapshot) };
 }
 
 function awaitedOf(snapshot: EtcdSnapshot): Awaited {
@@ -106,13 +116,14 @@ function nextRunOf(schedule: EtcdSnapshotSchedule | undefined): Source {
 
 /** The newest good one of a schedule. */
 export function newestGood(snapshots: readonly EtcdSnapshot[]): Source {
-  const good = goodOnes(snapshots).map(({ metadata: { name = '' } = {}, status = {} }) => {
-    const { clusterID = '', revision = '0', location } = status;
-    return { name, clusterID, revision, location };
+  const sorted = goodOnes(snapshots);
+  const good = sorted.map(({ metadata: { name = '' } = {}, status = {} }) => {
+    const { clusterID = '', revision = '0' } = status;
+    return { name, clusterID, revision };
   });
   const [newest] = good;
   const other = withMoreHistory(good);
-  if (other === undefined) return withoutUndefined({ location: newest?.location });
+  if (other === undefined) return dataOf(sorted[0]);
   return {
     unclear: `the newest snapshot, ${newest?.name ?? ''}, has revision ${newest?.revision ?? ''}, but ${other.name} of another etcd cluster has revision ${other.revision}`,
   };

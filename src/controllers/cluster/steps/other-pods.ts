@@ -8,6 +8,7 @@ import { withoutRequests } from '../desired/image-pod.ts';
 import { imagePodName, restorePodName } from '../desired/names.ts';
 import { withFullRequests } from '../desired/restore-pod.ts';
 import type { Member } from '../observed/member.ts';
+import type { Observed } from '../observed/observed.ts';
 import { at, type Definitions } from './definition.ts';
 
 // Steps on image Pods: they try an image on the node of a member, before the member restarts with that image.
@@ -49,9 +50,16 @@ export type RestorePodStep =
   | { readonly kind: 'CreateRestorePod'; readonly member: string; readonly pod: Pod }
   | { readonly kind: 'DeleteRestorePod'; readonly member: string; readonly uid: string };
 
+/** For a snapshot whose ServiceAccount is gone. */
+function accountOfToday({ restore, cluster: { spec } }: Observed): string | undefined {
+  if (restore?.location?.serviceAccountName === undefined) return undefined;
+  return spec.backup?.agent?.serviceAccountName ?? spec.pod?.serviceAccountName ?? 'default';
+}
+
 export const restorePodSteps: Definitions<RestorePodStep> = {
   CreateRestorePod: {
-    execute: ({ kube }, _, { pod }) => createModest((each) => createAgentPod(kube, each), pod, withFullRequests(pod)),
+    execute: ({ kube }, o, { pod }) =>
+      createModest((each) => createAgentPod(kube, each, accountOfToday(o)), pod, withFullRequests(pod)),
     words: ({ pod }) => `creates the Pod ${pod.metadata?.name ?? ''}, which restores the snapshot to the PVC`,
   },
   DeleteRestorePod: {

@@ -35,17 +35,21 @@ export interface AgentPods {
   readonly ifRefused?: Pod;
   /** The quota for the PriorityClass of members can be just enough for them. Absent unless the priority is inherited. */
   readonly withoutPriority?: Pod;
+  /** For each of them, if the ServiceAccount that has stored the data is gone. */
+  readonly accountOfToday?: string;
 }
 
 export function agentPods(input: AgentInput, work = agentWork(input)): AgentPods {
-  const { spec, program } = input;
+  const { spec, program, serviceAccountName: earlier } = input;
+  const { serviceAccountName = 'default', priorityClassName } = spec.backup?.agent ?? {};
   const podThat = (stands: Standing): Pod =>
     agentPod({ spec, metadata: podMetadata(input), work, pullSecrets: program.pullSecrets, stands });
   const [pod, ifRefused] = [podThat('Apart'), podThat('LikeMember')];
   return withoutUndefined<AgentPods>({
     pod,
     ifRefused: same(pod, ifRefused) ? undefined : ifRefused,
-    withoutPriority: spec.backup?.agent?.priorityClassName === undefined ? withoutPriority(pod) : undefined,
+    withoutPriority: priorityClassName === undefined ? withoutPriority(pod) : undefined,
+    accountOfToday: earlier === undefined ? undefined : serviceAccountName,
   });
 }
 

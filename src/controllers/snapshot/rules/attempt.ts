@@ -134,11 +134,19 @@ function overdue({ now }: ObservedSnapshot, { limitMinutes = Infinity }: Work, {
 const troubleOf = ({ now }: ObservedSnapshot, { wait }: AgentSeen): string =>
   wait === undefined ? '' : troubleOfWait(wait, now);
 
-const notStarted = (o: ObservedSnapshot, agent: AgentSeen): string =>
-  `The Pod ${agent.name} does not start: ${troubleOf(o, agent)}.${whereSettingsAre(o)}`;
+function notStarted(o: ObservedSnapshot, agent: AgentSeen): string {
+  const trouble = troubleOf(o, agent);
+  const [, claim] = /persistentvolumeclaim "([^"]+)" not found/.exec(trouble) ?? [];
+  const why =
+    claim === undefined ? `${trouble}.${whereSettingsAre(o)}` : `the PVC ${claim} does not exist in this namespace.`;
+  return `The Pod ${agent.name} does not start: ${why}`;
+}
 
-const whereSettingsAre = ({ snapshot, cluster }: ObservedSnapshot): string =>
-  cluster === undefined ? ` Without the EtcdCluster, ConfigMap ${settingsAt(snapshot).name} has the settings.` : '';
+function whereSettingsAre({ snapshot, cluster, keptSettings }: ObservedSnapshot): string {
+  if (cluster !== undefined) return '';
+  const has = keptSettings === undefined ? 'can give it settings, but does not exist' : 'has the settings';
+  return ` Without the EtcdCluster, ConfigMap ${settingsAt(snapshot).name} ${has}.`;
+}
 
 function progressOf(o: ObservedSnapshot, work: Work, agent: AgentSeen): SnapshotPlan {
   if (agent.endsAt !== undefined) return working(work, 'The Pod of the agent is being deleted; another one follows.');

@@ -2,8 +2,10 @@
 import type { DeletionTask } from '../../../agent/task.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
+import { editedWay, isSameStore, otherWay } from '../../same-store.ts';
 import { attempt, beginAgent, idleMs, remove, waiting, type Work } from './attempt.ts';
 import type { Keeps, ObservedSnapshot } from '../observed.ts';
+import { turnOf, withEditAdvice } from './ways.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
 import { deletedAt, hasDeletionBegun, limitMinutes, placeOf } from '../assess/state.ts';
 
@@ -19,7 +21,7 @@ export function deletion(o: ObservedSnapshot): SnapshotPlan {
   const decided = attempt(o, workOf(o, location));
   return status?.location === undefined && isHopeless(o, decided)
     ? release(o, 'KeepingData', 'The store possibly has a part of the data: the operator could not delete it.')
-    : decided;
+    : withEditAdvice(decided, 'To delete only the object, set `deletionPolicy` to Retain.');
 }
 
 const keep = (o: ObservedSnapshot, why: string): SnapshotPlan =>
@@ -43,12 +45,26 @@ const whys: Readonly<Record<Keeps, string>> = {
   Unknown: 'the operator is not allowed to read whether the namespace or the CRD is being deleted',
 };
 
-function workOf(o: ObservedSnapshot, location: Stored['location']): Work {
+/** With the identity of today: the author of an EtcdSnapshot must not get an earlier one for a destination of their choice. */
+function waysOfToday({ snapshot, cluster }: ObservedSnapshot, stored: Stored['location']): Stored['location'][] {
+  if (snapshot.status?.location === undefined) return [];
+  const { destination: known, manifest, serviceAccountName: earlier } = stored;
+  const { destination: ofCluster, agent: { serviceAccountName = earlier } = {} } = cluster?.spec.backup ?? {};
+  const destination = editedWay(known, snapshot) ?? otherWay(known, ofCluster);
+  const hasOtherIdentity = earlier !== undefined && earlier !== serviceAccountName;
+  return destination !== undefined || hasOtherIdentity ? [{ destination: destination ?? known, manifest }] : [];
+}
+
+function workOf(o: ObservedSnapshot, stored: Stored['location']): Work {
+  const others = waysOfToday(o, stored);
+  const { way: location, hasOtherStore } = turnOf(o, stored, others);
   const { destination, manifest, serviceAccountName } = location;
-  const task: DeletionTask = { kind: 'Delete', destination, manifest };
+  const hasMoved = others.some((other) => !isSameStore(other.destination, stored.destination));
+  const task: DeletionTask = { kind: 'Delete', destination, manifest, ...(hasMoved ? { mustExist: true } : {}) };
   const work: Work = {
     kind: 'Delete',
-    content: hash(location),
+    content: hash(hasMoved ? [location, task] : location),
+    hasOtherStore,
     limitMinutes,
     reason: 'DeletingSnapshot',
     doing: 'An agent deletes the data from the store.',

@@ -5,22 +5,26 @@ import type { Destination } from '../../../crd/destination.ts';
 import { originOf, type Origin } from '../../../crd/origin.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
+import { same } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { otherWay } from '../../same-store.ts';
 import { limitMinutes } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
 import { attempt, beginAgent, remove, waiting, type Work } from './attempt.ts';
 import { withoutCluster } from './taking.ts';
+import { turnOf, withEditAdvice } from './ways.ts';
 
 /** Without the `timeout`: the Secret of the store, or the cluster, can come back much later. */
 export function finding(o: ObservedSnapshot): SnapshotPlan {
   const origin = originOf(o.snapshot);
   const destination = destinationOf(o, origin);
   if (destination === undefined) return o.cluster === undefined ? withoutCluster(o) : waiting('NoDestination', noStore);
-  const decided = attempt(o, workOf(o, taskOf(o, destination, origin)));
+  const { way, hasOtherStore } = turnOf(o, destination, otherWays(o, destination, origin));
+  const decided = attempt(o, { ...workOf(o, taskOf(o, way, origin)), hasOtherStore });
   const { progress } = decided;
   const advice = progress && endings[progress.reason];
-  if (progress?.failure === undefined || advice === undefined) return decided;
+  if (progress?.failure === undefined || advice === undefined) return withEditAdvice(decided);
   const message = `${cameBack} ${progress.failure.message} The operator takes no new snapshot under this name. ${advice}`;
   return { progress: { ...progress, kind: 'failed', message }, steps: remove(o.agents) };
 }
@@ -42,6 +46,13 @@ function destinationOf({ snapshot, cluster }: ObservedSnapshot, origin: Origin |
   const noted = origin?.location?.destination;
   const [first, second] = (metadata?.generation ?? 1) > 1 ? [spec.destination, noted] : [noted, spec.destination];
   return first ?? second ?? cluster?.spec.backup?.destination;
+}
+
+/** The Secrets of the note are possibly gone. A person who has set another destination wants only that one. */
+function otherWays({ snapshot, cluster }: ObservedSnapshot, first: Destination, origin: Origin | undefined) {
+  if (!same(first, origin?.location?.destination ?? first)) return [];
+  const later = [snapshot.spec.destination, cluster?.spec.backup?.destination];
+  return later.flatMap((each) => otherWay(first, each) ?? []);
 }
 
 function taskOf({ snapshot }: ObservedSnapshot, destination: Destination, origin: Origin | undefined): FindTask {

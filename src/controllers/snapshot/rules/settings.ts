@@ -31,7 +31,7 @@ function forget({ snapshot, cluster, keptSettings: live }: ObservedSnapshot, pla
 }
 
 const settingsHash = ({ cluster, keptSettings: live }: ObservedSnapshot): string =>
-  hash(agentSpecIn(cluster?.spec ?? settingsIn(live) ?? {}));
+  hash([agentSpecIn(cluster?.spec ?? settingsIn(live) ?? {}), cluster?.spec.backup?.destination]);
 
 const notedHash = ({ snapshot }: ObservedSnapshot): string | undefined =>
   snapshot.metadata?.annotations?.[annotations.settingsHash];

@@ -1,0 +1,27 @@
+// Several ways can lead to the data, and only an agent finds out which one works. So the attempts take turns. Pure.
+import { editAdvice } from '../../same-store.ts';
+import { attemptOf } from '../assess/state.ts';
+import type { ObservedSnapshot } from '../observed.ts';
+import type { SnapshotPlan } from '../progress.ts';
+
+interface Turn<T> {
+  readonly way: T;
+  /** The pause comes only after the last way. */
+  readonly hasOtherStore: boolean;
+}
+
+export function turnOf<T>({ snapshot }: ObservedSnapshot, first: T, others: readonly T[]): Turn<T> {
+  const index = (attemptOf(snapshot) - 1) % (others.length + 1);
+  // Pods that do not start are one attempt, so they would follow each other without any pause.
+  const hasOtherStore = index > 0 && snapshot.status?.lastFailure?.reason !== 'AgentNotStarted';
+  return { way: others[index - 1] ?? first, hasOtherStore };
+}
+
+const ofStore: ReadonlySet<string> = new Set(['StoreRefused', 'StoreUnreachable', 'SnapshotNotFound']);
+
+/** The words of the store name a Secret or an address that possibly no spec has any more. */
+export function withEditAdvice(plan: SnapshotPlan, more = ''): SnapshotPlan {
+  const { progress } = plan;
+  if (progress === undefined || !ofStore.has(progress.reason)) return plan;
+  return { ...plan, progress: { ...progress, message: `${progress.message} ${editAdvice} ${more}`.trim() } };
+}
