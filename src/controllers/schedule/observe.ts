@@ -8,7 +8,7 @@ import type { Name } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
 import type { PassSources } from '../passes.ts';
-import { restoredNow } from '../snapshot/restored.ts';
+import { restoredNow } from '../restored.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { toDelete } from './snapshots.ts';
 

@@ -21,7 +21,7 @@ import { agentAppName } from './desired/agent-pod.ts';
 import { settingsAt } from './desired/kept-settings.ts';
 import type { AgentSeen, Keeps, MemberSeen, ObservedSnapshot } from './observed.ts';
 import { hasSnapshot } from './others.ts';
-import { restoredNow } from './restored.ts';
+import { restoredNow } from '../restored.ts';
 import {
   deletesData,
   hasDeletionBegun,
@@ -194,12 +194,14 @@ async function keepsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<Keeps | unde
   if (space === undefined || kind === undefined) return 'Unknown';
   if (isEnding(space)) return 'Namespace';
   if (isEnding(kind)) return 'Kind';
-  if (!isComplete(snapshot) || hasDeletionBegun(snapshot)) return undefined;
-  return (await hasNewer(kube, namespace, snapshot)) ? undefined : 'Newest';
+  return (await countsAsNewest(kube, namespace, snapshot)) ? 'Newest' : undefined;
 }
 
-const hasNewer = (kube: Kube, namespace: string, snapshot: EtcdSnapshot): Promise<boolean> =>
-  hasSnapshot(kube, namespace, `ID ${snapshot.status?.clusterID ?? ''}`, (other) => !isNewest(snapshot, [other]));
+async function countsAsNewest(kube: Kube, namespace: string, snapshot: EtcdSnapshot): Promise<boolean> {
+  if (!isComplete(snapshot) || hasDeletionBegun(snapshot)) return false;
+  const isNewer = (other: EtcdSnapshot): boolean => !isNewest(snapshot, [other]);
+  return !(await hasSnapshot(kube, namespace, `ID ${snapshot.status?.clusterID ?? ''}`, isNewer));
+}
 
 function hasUndecided(kube: Kube, newest: EtcdSnapshot): Promise<boolean> {
   const isUndecided = (other: EtcdSnapshot): boolean =>

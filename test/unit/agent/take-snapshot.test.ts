@@ -188,9 +188,7 @@ describe('the hash', () => {
     file = databaseFile('3.7-new');
     revision = 1n;
     hashes = () => ({ hash: 9, compactRevision: -1n });
-    const answered = await take();
-    expect(answered).toMatchObject({ ok: true, manifest: { revision: '1' } });
-    expect(answered).not.toHaveProperty('manifest.hashKV');
+    expect(await take({ verify: 'Restore' })).toMatchObject({ ok: false, reason: 'SnapshotInterrupted' });
   });
 
   test('is not computed by a leader with much data', async () => {

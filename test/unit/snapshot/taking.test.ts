@@ -237,10 +237,8 @@ describe('a snapshot', () => {
     const message = 'persistentvolumeclaim "backups" not found';
     await ground.agentsAre({ phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False', message }] });
     await operator.pass();
-    expect([await reason(), (await status())?.message]).toEqual([
-      'AgentNotStarted',
-      expect.stringContaining('PVC backups'),
-    ]);
+    expect(await reason()).toBe('AgentNotStarted');
+    expect((await status())?.message).toContain('PVC backups');
     ground.now += 300_000;
     await operator.pass();
     expect(await status()).toMatchObject({ lastFailure: { attempt: 1, reason: 'AgentNotStarted' } });

@@ -8,7 +8,7 @@ import type { Pod } from '../../../kube/objects.ts';
 import { withFullStop } from '../../../values/sentence.ts';
 import { milliseconds, togetherMs } from '../../../values/time.ts';
 import { isCorrected, isLate, troubleOfWait } from '../../agent-state.ts';
-import { editAdvice } from '../../same-store.ts';
+import { editAdvice } from '../../../crd/same-store.ts';
 import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { survivorOf } from '../assess/survivor.ts';
 import { hasCertificates } from '../assess/tls.ts';

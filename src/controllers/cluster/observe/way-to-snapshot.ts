@@ -6,7 +6,7 @@ import { orAbsent } from '../../../kube/absent.ts';
 import type { Kube } from '../../../kube/kube.ts';
 import { secrets } from '../../../kube/objects.ts';
 import { mountsOf } from '../../agent-container.ts';
-import { otherWay } from '../../same-store.ts';
+import { otherWay } from '../../../crd/same-store.ts';
 import type { SnapshotLocation } from '../desired/restore-pod.ts';
 import type { Source } from '../observed/restore.ts';
 

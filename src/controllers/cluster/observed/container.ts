@@ -177,7 +177,7 @@ function endInWords({ reason, message, exitCode }: Terminated, program = 'etcd')
 
 /** Each layer of containerd and runc says that it has failed. A message then has no room for the cause, which is last. */
 const layersOfRuntime =
-  /^((failed to create \w+ task|[\w ]+ create failed|unable to start container process|error during container init|error setting cgroup config for \w+ process): )+/;
+  /^((failed to create \w+ task|[\w ]+ create failed|unable to start container \w+|error during container init|error setting cgroup config for [\w ]+): )+/;
 
 /** Removes full stops and spaces from the end: our own sentence continues there. */
 const withoutEnd = (words: string): string => words.replace(/[\s.]+$/, '');

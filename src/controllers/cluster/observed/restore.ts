@@ -14,7 +14,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { answerIn } from '../../agent-answer.ts';
 import type { Program } from '../../agent-container.ts';
 import { explained, isOver, troubleOfOthers, waitOf, type Wait } from '../../agent-state.ts';
-import { editedWay } from '../../same-store.ts';
+import { editedWay } from '../../../crd/same-store.ts';
 import { copyContainer, readingStep, restoreSteps, type SnapshotLocation } from '../desired/restore-pod.ts';
 import { hasEnded, stateOf, troubleOfOnce } from './container.ts';
 import type { Task } from './operation.ts';

@@ -2,7 +2,7 @@
 import type { DeletionTask } from '../../../agent/task.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
-import { editedWay, isSameStore, otherWay } from '../../same-store.ts';
+import { editedWay, isSameStore, otherWay } from '../../../crd/same-store.ts';
 import { attempt, beginAgent, idleMs, remove, waiting, type Work } from './attempt.ts';
 import type { Keeps, ObservedSnapshot } from '../observed.ts';
 import { turnOf, withEditAdvice } from './ways.ts';
@@ -49,11 +49,14 @@ const whys: Readonly<Record<Keeps, string>> = {
 function waysOfToday({ snapshot, cluster }: ObservedSnapshot, stored: Stored['location']): Stored['location'][] {
   if (snapshot.status?.location === undefined) return [];
   const { destination: known, manifest, serviceAccountName: earlier } = stored;
-  const { destination: ofCluster, agent: { serviceAccountName = earlier } = {} } = cluster?.spec.backup ?? {};
+  const { destination: ofCluster, agent } = cluster?.spec.backup ?? {};
   const destination = editedWay(known, snapshot) ?? otherWay(known, ofCluster);
-  const hasOtherIdentity = earlier !== undefined && earlier !== serviceAccountName;
-  return destination !== undefined || hasOtherIdentity ? [{ destination: destination ?? known, manifest }] : [];
+  if (destination !== undefined) return [{ destination, manifest }];
+  return isReplaced(earlier, agent?.serviceAccountName) ? [{ destination: known, manifest }] : [];
 }
+
+const isReplaced = (earlier: string | undefined, today = earlier): boolean =>
+  earlier !== undefined && earlier !== today;
 
 function workOf(o: ObservedSnapshot, stored: Stored['location']): Work {
   const others = waysOfToday(o, stored);

@@ -7,7 +7,7 @@ import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { same } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { otherWay } from '../../same-store.ts';
+import { otherWay } from '../../../crd/same-store.ts';
 import { limitMinutes } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';

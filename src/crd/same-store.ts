@@ -1,8 +1,9 @@
 // Secrets are replaced, and snapshots outlive them. Which later destination leads to the data of an earlier one. Pure.
 // Danger avoided: a deletion or a restore in another store that has a bucket with the same name.
-import type { Destination } from '../crd/destination.ts';
-import type { EtcdSnapshot } from '../crd/etcdsnapshot.ts';
+import type { Destination } from './destination.ts';
+import type { EtcdSnapshot } from './etcdsnapshot.ts';
 import { same } from '../values/same.ts';
+import { withoutUndefined } from '../values/without-undefined.ts';
 
 const bucketOf = ({ type, s3, gcs, azure, volumeClaim }: Destination): string =>
   `${type} ${(s3 ?? gcs)?.bucket ?? azure?.container ?? volumeClaim?.claimName ?? ''}`;
@@ -25,8 +26,8 @@ export function editedWay(known: Destination, { metadata, spec }: EtcdSnapshot):
 }
 
 /** The data keeps its name, whatever prefix new snapshots get. */
-function unlessSame(known: Destination, { prefix: _, ...later }: Destination): Destination | undefined {
-  const way = known.prefix === undefined ? later : { ...later, prefix: known.prefix };
+function unlessSame(known: Destination, later: Destination): Destination | undefined {
+  const way = withoutUndefined<Destination>({ ...later, prefix: known.prefix });
   return same(way, known) ? undefined : way;
 }
 

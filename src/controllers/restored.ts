@@ -1,7 +1,7 @@
 // Asks which snapshots are being restored. Neither a retention nor a deletion takes their data away.
-import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
-import { openRestore } from '../../crd/recovery.ts';
-import type { Kube } from '../../kube/kube.ts';
+import { etcdClusters, etcdOperations } from '../crd/kinds.ts';
+import { openRestore } from '../crd/recovery.ts';
+import type { Kube } from '../kube/kube.ts';
 
 /** The names of the EtcdSnapshots whose data a cluster still needs: an open EtcdOperation, or a cluster that has not started yet, names them. */
 export async function restoredNow(kube: Kube, namespace: string): Promise<readonly string[]> {
