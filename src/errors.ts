@@ -49,6 +49,15 @@ export class KubeError extends Error {
   }
 }
 
+/** HTTP 429: the API server has too many requests, and says when to come back. */
+export class Throttled extends KubeError {
+  readonly retryAfterMs: number;
+  constructor(message: string, retryAfterMs: number) {
+    super('TooManyRequests', message);
+    this.retryAfterMs = retryAfterMs;
+  }
+}
+
 export class EtcdError extends Error {
   override readonly name = 'EtcdError';
   readonly code: EtcdCode;

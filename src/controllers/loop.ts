@@ -1,19 +1,22 @@
 // The loop of every controller: watches fill a queue, and the queue makes passes, one at a time for each object.
-import { isInEndingNamespace } from '../errors.ts';
+import { isInEndingNamespace, Throttled } from '../errors.ts';
 import type { BackOff } from '../kube/backoff.ts';
 import { monotonicClock } from '../kube/clock.ts';
 import { Watcher, type Change, type Watched } from '../kube/watcher.ts';
 import type { EventRecorder } from '../kube/events.ts';
 import type { Kube, Scope } from '../kube/kube.ts';
 import type { Kind, KubeObject } from '../kube/objects.ts';
+import type { Priority } from '../kube/lanes.ts';
+import type { Pressure } from '../kube/pressure.ts';
 import { Queue } from '../kube/queue.ts';
+import { countedIn, nothingSpent, type Spending } from '../kube/spending.ts';
 import { onceUntilItChanges, whyFields, type Logger } from '../process/log.ts';
 import type { Metrics } from '../process/metrics.ts';
 
 /** What every controller works with. */
 export interface ControllerOptions {
-  /** For reads and watches. */
-  readonly kube: Kube;
+  /** For reads and watches. With a `pressure`, fewer passes run while the API server is slow. */
+  readonly kube: Kube & { readonly pressure?: Pressure };
   /** For writes: refuses a write that could still run when the lease passes to another replica. */
   readonly writer: Kube;
   /** The namespaces to watch. Empty: all. */
@@ -48,8 +51,10 @@ export interface LoopOptions {
   readonly onRefused?: (key: string, error: unknown) => void;
   /** One pass over the object with this key, `namespace/name`. A throw lets the key back off. */
   readonly pass: (key: string) => Promise<void>;
-  /** Passes at the same time. Default: 4. */
+  /** Passes at the same time, for each priority. The low one has a quarter of them. Default: 4. */
   readonly workers?: number;
+  /** Default: usual. */
+  readonly priorityOf?: (key: string) => Priority;
   readonly backOff?: BackOff;
 }
 
@@ -97,25 +102,48 @@ async function isOurs(
   }
 }
 
-export function startLoop({ kube, worksIn, events, log, metrics }: ControllerOptions, options: LoopOptions): Loop {
-  const { subject, watches, onChange, onGap = () => undefined, onRefused, pass, workers, backOff } = options;
-  const stopping = new AbortController();
-  const isNews = onceUntilItChanges(monotonicClock);
+const usual = (): Priority => 'usual';
+
+function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: LoopOptions): Queue {
+  const { subject, onRefused, pass, workers = 4, backOff, priorityOf = usual } = options;
+  const spent = new Map<string, Spending>();
+  async function run(key: string): Promise<void> {
+    if (!(await isOurs(worksIn, key, onRefused))) return queue.later(key, elsewhereMs);
+    if (await isRefusedAsEnding(pass(key))) queue.later(key, endingMs);
+  }
   const queue: Queue = new Queue({
     clock: monotonicClock,
-    async run(key) {
-      if (!(await isOurs(worksIn, key, onRefused))) return queue.later(key, elsewhereMs);
-      if (await isRefusedAsEnding(pass(key))) queue.later(key, endingMs);
+    run(key) {
+      const spending = nothingSpent();
+      spent.set(key, spending);
+      return countedIn(spending, () => run(key));
     },
-    ...(workers === undefined ? {} : { workers }),
+    workers(priority) {
+      const all = priority === 'low' ? Math.ceil(workers / 4) : workers;
+      return kube.pressure?.workers(all, priority) ?? all;
+    },
+    priorityOf,
+    // So it waits for members, up to nine seconds. A pass that waits for the API server keeps its worker: all passes need that server.
+    waitsAlone: (key) => spent.get(key)?.openRequests === 0,
+    retryAfterMs: (error) => (error instanceof Throttled ? error.retryAfterMs : 0),
     ...(backOff === undefined ? {} : { backOff: () => backOff }),
     onPass(report) {
       const { failure, key } = report;
+      spent.delete(key);
       metrics.pass(subject, report, queue.depth());
       if (failure !== undefined)
         log.warn({ [subject]: key, err: failure.error, retryMs: failure.retryMs }, 'pass failed');
     },
   });
+  return queue;
+}
+
+export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop {
+  const { kube, events, log } = shared;
+  const { subject, watches, onChange, onGap = () => undefined } = options;
+  const stopping = new AbortController();
+  const isNews = onceUntilItChanges(monotonicClock);
+  const queue = queueOf(shared, options);
   const watcher = new Watcher({
     kube,
     clock: monotonicClock,

@@ -1,12 +1,14 @@
 // The real Kube: nine verbs over one connection pool, objects as raw JSON. It keeps no objects, and repeats no writes.
-import type { IncomingMessage } from 'node:http';
-import { KubeError } from '../errors.ts';
+import { KubeError, Throttled } from '../errors.ts';
+import { monotonicClock } from './clock.ts';
 import { KnownVersions } from './known-versions.ts';
 import type { Kube, List, ListOptions, Name, Patch, Subresource, WatchEvent, WatchOptions } from './kube.ts';
 import { pods, type Kind, type KubeObject } from './objects.ts';
 import { collectionPath, objectPath, selectorOf, type Query } from './paths.ts';
+import { Pressure } from './pressure.ts';
 import { Connection, type Call, type ConnectionOptions } from './request.ts';
-import { unavailable, watchRefusal } from './status.ts';
+import { asKubeRequest } from './spending.ts';
+import { eventsOf } from './watch-stream.ts';
 
 export type Verb = keyof Kube;
 
@@ -27,6 +29,7 @@ export interface Limits {
 }
 
 export interface KubeClient extends Kube {
+  readonly pressure: Pressure;
   /** The same server and connections, with tighter limits. */
   within(limits: Limits): Kube;
   /** Closes the connections. Running calls fail. */
@@ -43,13 +46,15 @@ const mostLogBytes = 16_384;
 export async function createKube(options: KubeOptions): Promise<KubeClient> {
   const connection = await Connection.open(options);
   const versions = new KnownVersions();
-  const client = (limits: Limits) => new Client({ connection, versions }, limits, options);
-  return Object.assign(client({}), { within: client, close: () => connection.close() });
+  const pressure = new Pressure(monotonicClock);
+  const client = (limits: Limits) => new Client({ connection, versions, pressure }, limits, options);
+  return Object.assign(client({}), { pressure, within: client, close: () => connection.close() });
 }
 
 interface Shared {
   readonly connection: Connection;
   readonly versions: KnownVersions;
+  readonly pressure: Pressure;
 }
 
 type Request = Omit<Call, 'what' | 'deadlineMs'>;
@@ -57,14 +62,16 @@ type Request = Omit<Call, 'what' | 'deadlineMs'>;
 class Client implements Kube {
   readonly #connection: Connection;
   readonly #versions: KnownVersions;
+  readonly #pressure: Pressure;
   readonly #limits: Limits;
   readonly #fieldManager: string;
   readonly #watchQuietMs: number;
   readonly #observe: KubeOptions['observeCall'];
 
-  constructor({ connection, versions }: Shared, limits: Limits, options: KubeOptions) {
+  constructor({ connection, versions, pressure }: Shared, limits: Limits, options: KubeOptions) {
     this.#connection = connection;
     this.#versions = versions;
+    this.#pressure = pressure;
     this.#limits = limits;
     this.#fieldManager = options.fieldManager ?? 'etcd-operator';
     this.#watchQuietMs = options.watchQuietMs ?? 80_000;
@@ -208,7 +215,7 @@ class Client implements Kube {
       const limited = Math.min(this.#limits.deadlineMs ?? deadlineMs, this.#writingMs(call.method, at));
       if (limited <= 0)
         throw new KubeError('Unavailable', `${what}: not sent, because another replica or operator can work there now`);
-      return this.#connection.send({ ...call, what, deadlineMs: limited });
+      return asKubeRequest(() => this.#connection.send({ ...call, what, deadlineMs: limited }));
     });
   }
 
@@ -224,9 +231,13 @@ class Client implements Kube {
       return await run();
     } catch (error) {
       code = error instanceof KubeError ? error.code : 'Unavailable';
+      // A server that cannot fill its cache of one kind refuses each watch of it, and has no other trouble.
+      if (error instanceof Throttled && verb !== 'watch') this.#pressure.noteRefusal(error.retryAfterMs);
       throw error;
     } finally {
-      this.#observe?.(verb, kind, (performance.now() - startedAt) / 1000, code);
+      const ms = performance.now() - startedAt;
+      if (verb === 'get' || verb === 'list') this.#pressure.noteRead(ms);
+      this.#observe?.(verb, kind, ms / 1000, code);
     }
   }
 }
@@ -249,65 +260,3 @@ function describe(verb: Verb, { kind }: Kind<KubeObject>, { namespace, name }: P
   const place = [namespace, name].filter((part) => part !== undefined && part !== '').join('/');
   return `${verb} ${kind} ${place}`.trimEnd();
 }
-
-type WireEvent<T> = {
-  readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
-  readonly object: T;
-};
-
-/** Ends with the server, with the signal, or when the caller stops reading. */
-async function* eventsOf<T extends KubeObject>(
-  what: string,
-  answer: IncomingMessage,
-  { signal, quietMs }: { signal: AbortSignal; quietMs: number },
-): AsyncGenerator<WatchEvent<T>> {
-  // Bookmarks arrive about every 60 s. An API server that has seen no change of the kind since its start sends none.
-  let isQuiet = false;
-  const timer = setTimeout(() => {
-    isQuiet = true;
-    answer.destroy();
-  }, quietMs);
-  const stop = () => answer.destroy();
-  signal.addEventListener('abort', stop);
-  try {
-    yield { type: 'OPEN' };
-    if (signal.aborted) return;
-    for await (const line of linesOf(heard(answer, () => timer.refresh()))) {
-      const { type, object }: WireEvent<T> = JSON.parse(line);
-      if (type === 'ERROR') throw watchRefusal(what, object);
-      if (type === 'BOOKMARK') yield { type, resourceVersion: object.metadata?.resourceVersion ?? '' };
-      else yield { type, object };
-    }
-  } catch (error) {
-    if (!isQuiet) throw unavailable(what, 'the stream broke off', error, signal);
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', stop);
-    answer.destroy();
-  }
-}
-
-async function* heard(chunks: AsyncIterable<Uint8Array>, tell: () => void): AsyncGenerator<Uint8Array> {
-  for await (const chunk of chunks) {
-    tell();
-    yield chunk;
-  }
-}
-
-/** Decoded lines without newline and without empty lines. Chunks can end anywhere, also within a character. Text after the last newline is dropped. */
-export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let begun: Uint8Array[] = [];
-  for await (const chunk of chunks) {
-    let from = 0;
-    // A newline byte is never part of another UTF-8 character.
-    for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, from)) {
-      const line = Buffer.concat([...begun, chunk.subarray(from, end)]).toString('utf8');
-      begun = [];
-      from = end + 1;
-      if (line.trim() !== '') yield line;
-    }
-    if (from < chunk.length) begun.push(chunk.subarray(from));
-  }
-}
-
-const newline = 0x0a;

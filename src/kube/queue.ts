@@ -2,6 +2,7 @@
 // The queue has only keys, and knows nothing about Kubernetes.
 import { backOffMs, type BackOff } from './backoff.ts';
 import type { Clock } from './clock.ts';
+import { Lanes, type Priority } from './lanes.ts';
 
 export interface PassReport {
   readonly key: string;
@@ -16,8 +17,14 @@ export interface QueueOptions {
   readonly clock: Clock;
   /** One pass. If it throws, the key backs off. The pass asks for its next pass with `later`. */
   readonly run: (key: string, signal: AbortSignal) => Promise<void>;
-  /** Number of passes at the same time, for different keys. */
-  readonly workers?: number;
+  /** Number of passes at the same time, for different keys of this priority. It can change at any time. Default: 4. */
+  readonly workers?: (priority: Priority) => number;
+  /** Asked whenever the key is due, or enqueued again. Default: usual. */
+  readonly priorityOf?: (key: string) => Priority;
+  /** The running pass waits for something that other keys do not need. If that lasts, another key gets its worker. */
+  readonly waitsAlone?: (key: string) => boolean;
+  /** After this error, no pass of the key starts for so many milliseconds. */
+  readonly retryAfterMs?: (error: unknown) => number;
   /** The back-off after this error. Default: 0.25 s, doubled up to 60 s. */
   readonly backOff?: (error: unknown) => BackOff;
   readonly onPass?: (report: PassReport) => void;
@@ -29,6 +36,12 @@ const defaultBackOff: BackOff = { firstMs: 250, maxMs: 60_000 };
 
 /** `enqueue` ends a back-off early. Failing passes of one key still have at least this distance. */
 const rungRetryMs = 1_000;
+
+/** While keys wait, the queue looks for workers this often. */
+const tickMs = 100;
+
+/** A pass keeps its worker for at least this time. */
+const asideAfterMs = 500;
 
 interface Entry {
   failures: number;
@@ -43,17 +56,15 @@ interface Entry {
 export class Queue {
   readonly #options: QueueOptions;
   readonly #clock: Clock;
-  readonly #workers: number;
   readonly #entries = new Map<string, Entry>();
-  /** Due keys in their order. A Set has each key once. */
-  readonly #ready = new Set<string>();
+  readonly #lanes = new Lanes();
   readonly #running = new Map<string, Promise<void>>();
   readonly #stopping = new AbortController();
+  #cancelTick: (() => void) | undefined;
 
   constructor(options: QueueOptions) {
     this.#options = options;
     this.#clock = options.clock;
-    this.#workers = options.workers ?? 4;
   }
 
   /** The object of this key has changed: a pass follows now, or after the running one. */
@@ -66,14 +77,21 @@ export class Queue {
     const entry = this.#entries.get(key) ?? newEntry();
     this.#entries.set(key, entry);
     const due = Math.max(this.#clock.now() + ms, entry.notBefore);
-    if (entry.due !== undefined && entry.due <= due) return;
-    entry.due = due;
+    // A key that waits for a worker possibly has another priority now.
+    if (entry.cancelTimer !== undefined && entry.due !== undefined && entry.due <= due) return;
+    entry.due = Math.min(due, entry.due ?? due);
     this.#schedule(key, entry);
   }
 
   /** Number of due keys that wait for a worker. */
   depth(): number {
-    return this.#ready.size;
+    return this.#lanes.depth();
+  }
+
+  /** For how long the next key of this priority has been due. 0: no key waits. */
+  lagMs(priority: Priority): number {
+    const now = this.#clock.now();
+    return now - (this.#entries.get(this.#lanes.first(priority) ?? '')?.due ?? now);
   }
 
   /** Number of keys that have a pass now or later. */
@@ -90,7 +108,8 @@ export class Queue {
   async stop(): Promise<void> {
     this.#stopping.abort();
     for (const entry of this.#entries.values()) entry.cancelTimer?.();
-    this.#ready.clear();
+    this.#lanes.clear();
+    this.#cancelTick?.();
     await Promise.all(this.#running.values());
   }
 
@@ -103,17 +122,28 @@ export class Queue {
       entry.cancelTimer = this.#clock.after(ms, () => this.#schedule(key, entry));
       return;
     }
-    this.#ready.add(key);
+    this.#lanes.add(key, this.#options.priorityOf?.(key) ?? 'usual');
     this.#startPasses();
   }
 
   #startPasses(): void {
-    for (const key of this.#ready) {
-      if (this.#running.size >= this.#workers) return;
-      const entry = this.#entries.get(key);
-      this.#ready.delete(key);
-      if (entry !== undefined) this.#running.set(key, this.#pass(key, entry));
+    const { workers = () => 4 } = this.#options;
+    for (let key = this.#lanes.take(workers); key !== undefined; key = this.#lanes.take(workers)) {
+      this.#running.set(key, this.#pass(key, this.#entries.get(key) ?? newEntry()));
     }
+    if (this.#lanes.depth() === 0 || this.#cancelTick !== undefined) return;
+    const expected = this.#clock.now() + tickMs;
+    this.#cancelTick = this.#clock.after(tickMs, () => this.#tick(expected));
+  }
+
+  #tick(expected: number): void {
+    this.#cancelTick = undefined;
+    const now = this.#clock.now();
+    const isLong = (key: string): boolean => now - (this.#entries.get(key)?.startedAt ?? now) >= asideAfterMs;
+    // After a late timer, passes are slow because this process lacks CPU. More passes would make each one slower.
+    if (now - expected < tickMs / 2)
+      this.#lanes.setAside((key) => isLong(key) && this.#options.waitsAlone?.(key) === true);
+    this.#startPasses();
   }
 
   async #pass(key: string, entry: Entry): Promise<void> {
@@ -125,6 +155,7 @@ export class Queue {
     const ranMs = this.#clock.now() - startedAt;
     entry.startedAt = undefined;
     this.#running.delete(key);
+    this.#lanes.done(key);
     if (failure === undefined) entry.failures = entry.notBefore = 0;
     if (entry.due === undefined) this.#entries.delete(key);
     else this.#schedule(key, entry);
@@ -143,7 +174,7 @@ export class Queue {
       const now = this.#clock.now();
       const backOff = this.#options.backOff?.(error) ?? defaultBackOff;
       const wait = backOffMs(backOff, entry.failures, this.#options.random ?? Math.random);
-      entry.notBefore = now + Math.min(wait, rungRetryMs);
+      entry.notBefore = now + Math.max(Math.min(wait, rungRetryMs), this.#options.retryAfterMs?.(error) ?? 0);
       entry.due = Math.max(entry.notBefore, Math.min(entry.due ?? Infinity, now + wait));
       return { error, retryMs: entry.due - now, failures: entry.failures };
     }

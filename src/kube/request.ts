@@ -4,10 +4,11 @@ import http from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import https from 'node:https';
 import type { RequestOptions } from 'node:https';
-import { KubeError } from '../errors.ts';
+import { KubeError, Throttled } from '../errors.ts';
 import { aborted } from '../values/aborted.ts';
 import { loadAccess, type Access, type Request } from './access.ts';
 import { monotonicClock } from './clock.ts';
+import { retryAfterMs } from './pressure.ts';
 import { StartingServer, type Answer } from './starting.ts';
 import { refusal, unavailable } from './status.ts';
 
@@ -36,10 +37,14 @@ const freeConnectionMs = 45_000;
 /** For a question about the server itself, after a refusal. */
 const askMs = 3_000;
 
+const leasePaths = '/apis/coordination.k8s.io/';
+
 export class Connection {
   readonly #access: Access;
   readonly #url: URL;
   readonly #agent: http.Agent;
+  /** Leases have connections of their own. So a renewal finds an open one, also while all others wait for answers. */
+  readonly #leaseAgent: http.Agent;
   readonly #userAgent: string;
   readonly #starting = new StartingServer((path) => this.#ask(path), monotonicClock);
   /** The server has accepted our credentials before. */
@@ -50,7 +55,9 @@ export class Connection {
     this.#url = new URL(access.server);
     this.#userAgent = userAgent;
     const options = { keepAlive: true, timeout: freeConnectionMs, scheduling: 'lifo' } as const;
-    this.#agent = this.#url.protocol === 'http:' ? new http.Agent(options) : new https.Agent(options);
+    const { Agent } = this.#url.protocol === 'http:' ? http : https;
+    this.#agent = new Agent(options);
+    this.#leaseAgent = new Agent(options);
   }
 
   static async open({ kubeConfig, userAgent }: ConnectionOptions): Promise<Connection> {
@@ -75,10 +82,11 @@ export class Connection {
     throw await this.#errorOf(call, answer, await readAll(call, answer, limit.signal));
   }
 
-  async #errorOf({ what }: Call, { statusCode = 0 }: IncomingMessage, text: string): Promise<KubeError> {
+  async #errorOf({ what }: Call, { statusCode = 0, headers }: IncomingMessage, text: string): Promise<KubeError> {
     const error = refusal(what, statusCode, text);
     // No role helps: the server cannot check the token yet, or the kubelet is about to renew the token.
     if (statusCode === 401 && this.#wasKnown) return new KubeError('Unavailable', error.message);
+    if (error.code === 'TooManyRequests') return new Throttled(error.message, retryAfterMs(headers['retry-after']));
     return error.code === 'Forbidden' ? this.#starting.judge(error) : error;
   }
 
@@ -97,6 +105,7 @@ export class Connection {
   /** Closes all connections. Running calls fail. */
   close(): void {
     this.#agent.destroy();
+    this.#leaseAgent.destroy();
   }
 
   async #open(call: Call, signal: AbortSignal): Promise<IncomingMessage> {
@@ -123,7 +132,7 @@ export class Connection {
     };
     await this.#access.authenticate(options);
     // The agent of client-node keeps no connection open, and is only necessary for a proxy.
-    if (!this.#access.isProxied) options.agent = this.#agent;
+    if (!this.#access.isProxied) options.agent = call.path.startsWith(leasePaths) ? this.#leaseAgent : this.#agent;
     return options;
   }
 

@@ -1,5 +1,6 @@
 // Starts the controller of EtcdClusters: which objects it watches, and how it reports to log, Events and metrics.
 import { feeders } from '../../agent/standby/ask-feeder.ts';
+import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/etcdoperation.ts';
 import type { EtcdUser } from '../../crd/etcduser.ts';
 import { etcdClusters, etcdOperations, etcdSnapshotSchedules, etcdUsers } from '../../crd/kinds.ts';
@@ -10,11 +11,12 @@ import { budgets, claims, configMaps, nodes, pods, services, type KubeObject, ty
 import type { Change, Watched } from '../../kube/watcher.ts';
 import type { Settings } from '../../process/settings.ts';
 import type { AgentSource } from '../agent-program.ts';
-import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
+import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop, type LoopOptions } from '../loop.ts';
 import { Memory } from './memory.ts';
 import { memberOf } from './observe/join.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
+import { Precedence } from './precedence.ts';
 import { noteIfForbidden, reconcileCluster, type Ports } from './reconcile.ts';
 import { targetOf } from './steps/step.ts';
 
@@ -40,31 +42,19 @@ export function startClusters(options: ClusterOptions): ClusterController {
   const inaccessible = new Map<string, string>();
   const memory = new Memory(() => loop.isWatching());
   memory.inherit(options.note, Date.now());
-  const enqueue = (key: string, version?: string): void => {
-    if (memory.noteChange(key, version)) loop.enqueue(key);
-  };
-  const podChanged = onPodEnd((pod, address) => {
-    if (address !== undefined) options.etcd.forget(address);
-    memory.noteEnd(clusterKeyOf(pod) ?? '');
-  });
-  const nodeChanged = onNodeChange((node) => memory.clustersOn(node).forEach((key) => enqueue(key)));
+  const precedence = new Precedence();
   const loop: Loop = startLoop(options, {
     subject: 'cluster',
     watches: watched(options.namespaces),
-    onChange(kind, object, change) {
-      if (kind === nodes) return nodeChanged(object, change);
-      // Whoever writes an EtcdUser can name any namespace, and a pass would take the Lease there.
-      if (isUser(object)) return memory.users.note(object, change).forEach((key) => memory.knows(key) && enqueue(key));
-      if (kind === pods) podChanged(object, change);
-      const key = clusterKeyOf(object);
-      if (key !== undefined && kind === etcdSnapshotSchedules)
-        memory.noteSchedule(key).forEach((each) => enqueue(each));
-      else if (key !== undefined) enqueue(key, kind === etcdClusters ? object.metadata?.resourceVersion : undefined);
-    },
+    onChange: listener(options.etcd, { memory, precedence }, (key) => loop.enqueue(key)),
     onGap: () => memory.noteGap(),
     onRefused: (key, error) => noteIfForbidden(ports, key, error),
-    pass: (key) => reconcileCluster(ports, key),
-    // Many, because passes mostly wait: up to nine seconds for members that hang.
+    pass(key) {
+      precedence.notePass(key);
+      return reconcileCluster(ports, key);
+    },
+    priorityOf: (key) => precedence.priorityOf(key),
+    // Many, because passes mostly wait.
     workers: 16,
     backOff,
   });
@@ -77,6 +67,39 @@ export function startClusters(options: ClusterOptions): ClusterController {
     },
     note: () => memory.note(Date.now()),
     observed: (key) => memory.observed(key),
+  };
+}
+
+interface Known {
+  readonly memory: Memory;
+  readonly precedence: Precedence;
+}
+
+/** Finds the clusters that a change concerns. */
+function listener(etcd: Etcd, { memory, precedence }: Known, askForPass: Loop['enqueue']): LoopOptions['onChange'] {
+  const enqueue = (key: string, change: Change, version?: string): void => {
+    if (!memory.noteChange(key, version)) return;
+    // A watch that begins reports all objects as added.
+    if (change !== 'ADDED') precedence.noteChange(key);
+    askForPass(key);
+  };
+  const podChanged = onPodEnd((pod, address) => {
+    if (address !== undefined) etcd.forget(address);
+    memory.noteEnd(clusterKeyOf(pod) ?? '');
+  });
+  const nodeChanged = onNodeChange((node, change) => memory.clustersOn(node).forEach((key) => enqueue(key, change)));
+  return (kind, object, change) => {
+    if (kind === nodes) return nodeChanged(object, change);
+    // Whoever writes an EtcdUser can name any namespace, and a pass would take the Lease there.
+    if (isUser(object))
+      return memory.users.note(object, change).forEach((key) => memory.knows(key) && enqueue(key, change));
+    if (kind === pods) podChanged(object, change);
+    const key = clusterKeyOf(object);
+    if (key === undefined) return;
+    if (kind === etcdSnapshotSchedules) return memory.noteSchedule(key).forEach((each) => enqueue(each, change));
+    if (!isCluster(object)) return enqueue(key, change);
+    precedence.note(key, object, change);
+    enqueue(key, change, object.metadata?.resourceVersion);
   };
 }
 
@@ -122,6 +145,7 @@ function watched(namespaces: readonly string[]): readonly Watched[] {
   return [...ofScopes, { kind: nodes, scope: {}, optional: true }];
 }
 
+const isCluster = (object: KubeObject): object is EtcdCluster => object.kind === etcdClusters.kind;
 const isUser = (object: KubeObject): object is EtcdUser => object.kind === etcdUsers.kind;
 
 function clusterKeyOf(object: KubeObject & Partial<Pick<EtcdOperation, 'spec'>>): string | undefined {
@@ -162,7 +186,7 @@ export function onPodEnd(
 // remembers only those fields.
 
 /** Calls `enqueue` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
-function onNodeChange(enqueue: (node: string) => void): (node: NodeObject, change: Change) => void {
+function onNodeChange(enqueue: (node: string, change: Change) => void): (node: NodeObject, change: Change) => void {
   const known = new Map<string, string>();
   return (node, change) => {
     const name = node.metadata?.name ?? '';
@@ -170,7 +194,7 @@ function onNodeChange(enqueue: (node: string) => void): (node: NodeObject, chang
     if (known.get(name) === fields) return;
     if (fields === '') known.delete(name);
     else known.set(name, fields);
-    enqueue(name);
+    enqueue(name, change);
   };
 }
 

@@ -1,13 +1,14 @@
 // The client against a scripted server on loopback: what a real apiserver does too rarely to be waited for.
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { createKube, type KubeClient, type KubeOptions } from '../../../src/kube/client.ts';
+import type { KubeClient } from '../../../src/kube/client.ts';
 import type { WatchEvent } from '../../../src/kube/kube.ts';
 import { configMaps, nodes, pods, type ConfigMap } from '../../../src/kube/objects.ts';
+import { connect, reply } from '../../support/scripted-api.ts';
 
 const at = { namespace: 'n', name: 'x' };
 const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...at, resourceVersion: '5' } };
@@ -35,7 +36,7 @@ beforeEach(async () => {
   server.on('connection', () => (connections += 1));
   await once(server, 'listening');
   folder = await mkdtemp(join(tmpdir(), 'client-'));
-  kube = await connect();
+  kube = await connect(server, folder);
 });
 
 afterEach(async () => {
@@ -188,7 +189,7 @@ describe('requests', () => {
 
   test('each is reported with verb, kind, time and code', async () => {
     const calls: unknown[] = [];
-    const observed = await connect({
+    const observed = await connect(server, folder, {
       observeCall: (verb, kind, seconds, code) => calls.push([verb, kind, code, seconds < 5]),
     });
     await observed.get(configMaps, at);
@@ -248,7 +249,7 @@ describe('watches', () => {
   });
 
   test('one that is silent for too long ends and closes its connection, one that speaks goes on', async () => {
-    const hasty = await connect({ watchQuietMs: 100 });
+    const hasty = await connect(server, folder, { watchQuietMs: 100 });
     let closed: Promise<unknown> | undefined;
     answer = (request, response) => {
       closed = once(request.socket, 'close');
@@ -297,25 +298,6 @@ describe('watches', () => {
     await closed;
   });
 });
-
-async function connect(options: Partial<KubeOptions> = {}): Promise<KubeClient> {
-  const address = server.address();
-  const port = typeof address === 'object' ? address?.port : undefined;
-  const path = join(folder, 'kubeconfig');
-  const cluster = { server: `http://127.0.0.1:${port}/prefix`, 'insecure-skip-tls-verify': true };
-  const config = {
-    clusters: [{ name: 'c', cluster }],
-    users: [{ name: 'u', user: { token: 'secret' } }],
-    contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
-    'current-context': 'x',
-  };
-  await writeFile(path, JSON.stringify(config));
-  return createKube({ kubeConfig: path, userAgent: 'test', ...options });
-}
-
-function reply(response: ServerResponse, status: number, body: unknown): void {
-  response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(body));
-}
 
 async function collect(options: { resourceVersion?: string }): Promise<WatchEvent<ConfigMap>[]> {
   const { signal } = new AbortController();

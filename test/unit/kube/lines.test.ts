@@ -1,6 +1,6 @@
 // Lines come out whole wherever the chunks and the characters are cut.
 import { describe, expect, test } from '@jest/globals';
-import { linesOf } from '../../../src/kube/client.ts';
+import { linesOf } from '../../../src/kube/watch-stream.ts';
 
 describe('linesOf', () => {
   const bytes = Buffer.from('{"a":"größer €𝄞"}\n\n{"b":1}\n{"c":"left out');

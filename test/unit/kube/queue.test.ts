@@ -1,5 +1,6 @@
 // The queue's promises, one sentence a test, on a clock that stands still.
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { priorities, type Priority } from '../../../src/kube/lanes.ts';
 import { Queue, type PassReport, type QueueOptions } from '../../../src/kube/queue.ts';
 import { FakeClock, settle } from '../../support/fake-clock.ts';
 
@@ -67,7 +68,7 @@ describe('the queue', () => {
   });
 
   test('runs no more passes than it has workers, and the others in the order they became due', async () => {
-    const queue = start({ workers: 2 });
+    const queue = start({ workers: () => 2 });
     for (const key of ['a', 'b', 'c', 'd']) queue.enqueue(key);
     await settle();
     expect(keys()).toEqual(['a', 'b']);
@@ -164,7 +165,7 @@ describe('the queue', () => {
   });
 
   test('one failing key does not hold up another', async () => {
-    const queue = start({ workers: 1 });
+    const queue = start({ workers: () => 1 });
     queue.enqueue('a');
     await settle();
     passes[0]?.fail();
@@ -175,7 +176,7 @@ describe('the queue', () => {
   });
 
   test('tells how long a pass waited and ran, and which runs longest', async () => {
-    const queue = start({ workers: 1 });
+    const queue = start({ workers: () => 1 });
     expect(queue.oldestPass()).toBeUndefined();
     queue.enqueue('a');
     await settle();
@@ -195,7 +196,7 @@ describe('the queue', () => {
   });
 
   test('stops: running passes are told and finish, no other begins, no timer is left', async () => {
-    const queue = start({ workers: 1 });
+    const queue = start({ workers: () => 1 });
     queue.enqueue('a');
     queue.enqueue('b');
     queue.later('c', 100);
@@ -214,3 +215,75 @@ describe('the queue', () => {
     expect(clock.timers).toBe(0);
   });
 });
+
+const byName = (key: string): Priority => priorities.find((priority) => key.startsWith(priority)) ?? 'usual';
+
+describe('priorities', () => {
+  test('no key waits for keys of another priority, so none starves', async () => {
+    const queue = start({ workers: () => 1, priorityOf: byName });
+    for (const priority of ['low', 'urgent', 'usual'])
+      for (let n = 0; n < 300; n += 1) queue.enqueue(`${priority}-${n}`);
+    await settle();
+    expect(keys()).toEqual(['low-0', 'urgent-0', 'usual-0']);
+    passes[0]?.end();
+    await settle();
+    expect(keys().slice(3)).toEqual(['low-1']);
+  });
+
+  test('a key that waits changes its line when it is enqueued with another priority', async () => {
+    const urgent = new Set<string>();
+    const queue = start({ workers: () => 1, priorityOf: (key) => (urgent.has(key) ? 'urgent' : 'usual') });
+    for (const key of ['a', 'b', 'c']) queue.enqueue(key);
+    await clock.advance(700);
+    expect([queue.lagMs('usual'), queue.lagMs('urgent')]).toEqual([700, 0]);
+    urgent.add('c');
+    queue.enqueue('c');
+    queue.enqueue('b');
+    await settle();
+    expect(keys()).toEqual(['a', 'c']);
+    expect([queue.depth(), queue.lagMs('usual')]).toEqual([1, 700]);
+  });
+});
+
+describe('overload', () => {
+  const enqueueMany = (queue: Queue) => Array.from({ length: 100 }, (_, n) => queue.enqueue(String(n)));
+
+  test('passes that wait alone give up their workers after half a second, up to eight for each worker', async () => {
+    enqueueMany(start({ workers: () => 2, waitsAlone: () => true }));
+    await clock.advance(1_000);
+    expect(times()).toEqual([0, 0, 500, 500, 1_000, 1_000]);
+    await clock.advance(60_000);
+    expect(passes).toHaveLength(16);
+  });
+
+  test('passes that wait for what all need keep their workers', async () => {
+    enqueueMany(start({ workers: () => 2, waitsAlone: () => false }));
+    await clock.advance(60_000);
+    expect(passes).toHaveLength(2);
+  });
+
+  test('a process that lacks CPU starts no more passes', async () => {
+    const queue = start({ workers: () => 2, waitsAlone: () => true, clock: { now: () => clock.now(), after: late } });
+    enqueueMany(queue);
+    await clock.advance(60_000);
+    expect(passes).toHaveLength(2);
+  });
+
+  test('keys get their passes when workers come back', async () => {
+    const queue = start({ workers: () => (clock.now() < 3_000 ? 0 : 1) });
+    queue.enqueue('a');
+    await clock.advance(5_000);
+    expect(times()).toEqual([3_000]);
+  });
+
+  test('no change shortens the break that an error asks for', async () => {
+    const queue = start({ ...failing, retryAfterMs: () => 8_000 });
+    queue.enqueue('a');
+    await clock.advance(2_000);
+    queue.enqueue('a');
+    await clock.advance(7_000);
+    expect(times()).toEqual([0, 8_000]);
+  });
+});
+
+const late = (ms: number, call: () => void) => clock.after(ms + 200, call);

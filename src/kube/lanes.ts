@@ -1,0 +1,72 @@
+// Which of the due keys gets a worker next. Each priority has its own line and its own workers: so no key waits for keys of another priority,
+// however many they are, and none starves.
+// Why not one line: docs/decisions/0041-overload.md
+
+export const priorities = ['urgent', 'usual', 'low'] as const;
+export type Priority = (typeof priorities)[number];
+
+/** A line has at most this many passes for each of its workers, with those that were set aside. */
+const passesPerWorker = 8;
+
+class Lane {
+  /** Due keys in their order. A Set has each key once. */
+  readonly waiting = new Set<string>();
+  /** Passes that occupy a worker. */
+  readonly working = new Set<string>();
+  /** Passes that still run, and have given up their worker. */
+  readonly aside = new Set<string>();
+}
+
+export class Lanes {
+  readonly #lanes: Readonly<Record<Priority, Lane>> = { urgent: new Lane(), usual: new Lane(), low: new Lane() };
+  readonly #all = Object.values(this.#lanes);
+
+  /** A key that waits with this priority already keeps its place. */
+  add(key: string, priority: Priority): void {
+    if (this.#lanes[priority].waiting.has(key)) return;
+    for (const lane of this.#all) lane.waiting.delete(key);
+    this.#lanes[priority].waiting.add(key);
+  }
+
+  /** The next key that finds a worker, and occupies it from now on. */
+  take(workersOf: (priority: Priority) => number): string | undefined {
+    for (const priority of priorities) {
+      const { waiting, working, aside } = this.#lanes[priority];
+      const [key] = waiting;
+      if (key === undefined) continue;
+      const workers = workersOf(priority);
+      if (working.size >= workers || working.size + aside.size >= workers * passesPerWorker) continue;
+      waiting.delete(key);
+      working.add(key);
+      return key;
+    }
+    return undefined;
+  }
+
+  /** These passes go on without their workers. */
+  setAside(isIdle: (key: string) => boolean): void {
+    for (const { working, aside } of this.#all) {
+      for (const key of working) if (isIdle(key) && working.delete(key)) aside.add(key);
+    }
+  }
+
+  /** The pass of this key has ended. */
+  done(key: string): void {
+    for (const { working, aside } of this.#all) if (!working.delete(key)) aside.delete(key);
+  }
+
+  /** The key that is next in this line. */
+  first(priority: Priority): string | undefined {
+    const [key] = this.#lanes[priority].waiting;
+    return key;
+  }
+
+  /** Number of keys that wait for a worker. */
+  depth(): number {
+    return this.#all.reduce((sum, { waiting }) => sum + waiting.size, 0);
+  }
+
+  clear(): void {
+    for (const { waiting } of this.#all) waiting.clear();
+  }
+}

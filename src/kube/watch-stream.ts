@@ -1,0 +1,67 @@
+// Reads the answer to a watch: bytes to lines, and lines to events.
+import type { IncomingMessage } from 'node:http';
+import type { WatchEvent } from './kube.ts';
+import type { KubeObject } from './objects.ts';
+import { unavailable, watchRefusal } from './status.ts';
+
+type WireEvent<T> = {
+  readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
+  readonly object: T;
+};
+
+/** Ends with the server, with the signal, or when the caller stops reading. */
+export async function* eventsOf<T extends KubeObject>(
+  what: string,
+  answer: IncomingMessage,
+  { signal, quietMs }: { signal: AbortSignal; quietMs: number },
+): AsyncGenerator<WatchEvent<T>> {
+  // Bookmarks arrive about every 60 s. An API server that has seen no change of the kind since its start sends none.
+  let isQuiet = false;
+  const timer = setTimeout(() => {
+    isQuiet = true;
+    answer.destroy();
+  }, quietMs);
+  const stop = () => answer.destroy();
+  signal.addEventListener('abort', stop);
+  try {
+    yield { type: 'OPEN' };
+    if (signal.aborted) return;
+    for await (const line of linesOf(heard(answer, () => timer.refresh()))) {
+      const { type, object }: WireEvent<T> = JSON.parse(line);
+      if (type === 'ERROR') throw watchRefusal(what, object);
+      if (type === 'BOOKMARK') yield { type, resourceVersion: object.metadata?.resourceVersion ?? '' };
+      else yield { type, object };
+    }
+  } catch (error) {
+    if (!isQuiet) throw unavailable(what, 'the stream broke off', error, signal);
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener('abort', stop);
+    answer.destroy();
+  }
+}
+
+async function* heard(chunks: AsyncIterable<Uint8Array>, tell: () => void): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    tell();
+    yield chunk;
+  }
+}
+
+/** Decoded lines without newline and without empty lines. Chunks can end anywhere, also within a character. Text after the last newline is dropped. */
+export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  let begun: Uint8Array[] = [];
+  for await (const chunk of chunks) {
+    let from = 0;
+    // A newline byte is never part of another UTF-8 character.
+    for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, from)) {
+      const line = Buffer.concat([...begun, chunk.subarray(from, end)]).toString('utf8');
+      begun = [];
+      from = end + 1;
+      if (line.trim() !== '') yield line;
+    }
+    if (from < chunk.length) begun.push(chunk.subarray(from));
+  }
+}
+
+const newline = 0x0a;
