@@ -706,6 +706,7 @@ test/unit/cluster/last-moment.test.ts:
   - a cluster that goes back to the moment of its start always skips revisions
   - a cluster that goes back to its origin gets no later writes of another cluster
 test/unit/cluster/loop-restore-moment.test.ts:
+  - after a takeover, the operator restores the old cluster only if a person asks
   - a new cluster with a moment and a short jump warns of watches that miss changes
   - the newest moment in place has the writes up to the end of the old members
   - the history of a lost cluster is read only when it has the last writes
@@ -717,6 +718,10 @@ test/unit/cluster/loop-replaced.test.ts:
   - the operator never ends the fence of a switch, also not while it cannot read the roles
   - the alarm CORRUPT without the role of a fence is real corruption
   - a cluster from which another one has taken over starts no member again
+test/contract/history-replaced.test.ts:
+  - the recorder stops the writes of a cluster whose history has replaced.json, at its start and after an upload
+  - replaced.json of another cluster stops nothing
+  - a replay brings no role of a fence
 test/contract/history-trial.test.ts:
   - a trial replays the hours behind an older snapshot, and finds a wrong hash there
 test/unit/history/trials.test.ts:

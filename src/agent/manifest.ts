@@ -52,7 +52,7 @@ export async function tryManifest(
 /** A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
 const mostBytes = 256 * 1024;
 
-async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<Buffer> {
+export async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let size = 0;
   for await (const piece of object) {

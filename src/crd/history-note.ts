@@ -12,6 +12,8 @@ export interface HistoryNote {
   readonly backup: BackupStatus;
   /** The share of the history in the condition BackedUp. */
   readonly verdict: Verdict;
+  /** The store says that another cluster has taken over. In the form of the annotation `replaced-by`. */
+  readonly replacedBy?: string;
 }
 
 export const historyNoteName = (cluster: string): string => `${cluster}-history`;

@@ -5,8 +5,11 @@ import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { writeSuccessor } from '../../src/agent/history/replaced.ts';
+import { Shelf } from '../../src/agent/history/shelf.ts';
 import { rootEntries } from '../../src/controllers/cluster/assess/auth.ts';
 import { StoreError } from '../../src/errors.ts';
+import { toHex } from '../../src/etcd/endpoint.ts';
 import { snapshotOpener } from '../../src/etcd/snapshot.ts';
 import type { Minor } from '../../src/etcd/versions.ts';
 import type { Store } from '../../src/stores/store.ts';
@@ -190,6 +193,20 @@ export function momentsContract(minor: Minor): void {
       await expect(restore(source.store, newest)).rejects.toMatchObject({ reason: 'SnapshotDamaged' });
       const { answer } = await restore(source.store, orLess);
       expect(answer).toMatchObject({ reached: { revision: '3', warning: expect.stringContaining('damaged') } });
+    });
+
+    test('after a takeover, the newest moment says where later writes are, and only a person can ask for it', async () => {
+      const { source, manifest } = await recorded('replaced');
+      await writeSegment(source, 'a');
+      const id = toHex((await ground.etcd.status(source.place)).header.clusterID);
+      await writeSuccessor(new Shelf(source.store, task.destination, task.cluster), id, {
+        clusterID: 'b',
+        name: 'next',
+      });
+      const said = expect.stringContaining('EtcdCluster next');
+      const byItself = restore(source.store, { manifest, replay: { target: 'Newest', orLess: true } });
+      await expect(byItself).rejects.toMatchObject({ message: said });
+      expect((await restore(source.store, newest)).answer).toMatchObject({ reached: { revision: '3', warning: said } });
     });
 
     test('an older snapshot takes the place of a damaged one', async () => {

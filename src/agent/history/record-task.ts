@@ -1,6 +1,7 @@
 // What the operator asks of the recorder, and what the recorder says about the history. The recorder runs until its Pod is stopped. It ends
 // by itself for no trouble, but names the trouble in its next line. Times are RFC 3339, revisions are decimal digits, IDs are hexadecimal.
 import type { Destination } from '../../crd/destination.ts';
+import type { Successor } from '../../crd/replacement.ts';
 
 /** Nothing here changes when members come and go. */
 export interface RecordTask {
@@ -30,6 +31,8 @@ export interface RecordTask {
   readonly keepMs: number;
   /** Members that were found to have other data than most voters. The store keeps this, so a later task can leave them out. */
   readonly divergent: readonly Divergent[];
+  /** Another cluster has taken over from `cluster.id`. The recorder leaves that in the store. */
+  readonly replacedBy?: Successor;
 }
 
 export interface Divergent {
@@ -72,6 +75,8 @@ export interface HistoryState {
   };
   /** The newest writes cannot be restored without a snapshot that begins after this time. Absent: they have a base. */
   readonly needsBaseSince?: string;
+  /** The store says that this cluster has taken over. The recorder stops the writes of its own. */
+  readonly replacedBy?: Successor;
   readonly trouble?: { readonly reason: Trouble; readonly message: string };
 }
 

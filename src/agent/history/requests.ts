@@ -4,6 +4,7 @@ import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import type { AuthEntry } from '../../etcd/auth.ts';
 import { Permission_Type as Type } from '../../etcd/gen/rpc_pb.ts';
 import { InternalRaftRequestSchema } from '../../etcd/gen/stream_pb.ts';
+import { withoutFences } from '../standby/fence.ts';
 import type { Entry } from './entry.ts';
 
 type Request = MessageInitShape<typeof InternalRaftRequestSchema>;
@@ -45,7 +46,8 @@ export class Requests {
       case 'Compaction':
         return [encodeRequest({ compaction: { revision: entry.limit } })];
       case 'Auth':
-        this.#wanted = entry.auth;
+        // With the role of a fence, no switch could leave the restored cluster.
+        this.#wanted = withoutFences(entry.auth);
         return [];
       default:
         return [];

@@ -10,6 +10,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { emptyFolder, download, type FetchTools } from '../download.ts';
 import { Failure } from '../failure.ts';
 import { refuseUnfit } from '../find-snapshot.ts';
+import { readSuccessor } from '../history/replaced.ts';
 import { Shelf } from '../history/shelf.ts';
 import type { Snapshot } from '../history/stretches.ts';
 import { writeIdentity } from '../identity.ts';
@@ -40,8 +41,9 @@ export async function fetchBase(task: FetchTask, replay: Replay, tools: FetchToo
   const place = placeOf(task);
   const given = await givenIn(task, store);
   const waiting = { now: Date.now, pause: () => delay(2_000, undefined, { signal: tools.stopping }) };
-  const listing = await listingFor(new Shelf(store, place.destination, place.cluster), replay, waiting);
-  const choice = await downloadBase(task, choose(listing, replay, given), tools);
+  const shelf = new Shelf(store, place.destination, place.cluster);
+  const listing = await listingFor(shelf, replay, waiting);
+  const choice = await downloadBase(task, await withSuccessor(shelf, replay, choose(listing, replay, given)), tools);
   const path = restorePaths(task.folder).snapshot;
   // With an alarm, the copy would refuse all writes.
   await turnOff(path, { auth: false });
@@ -52,6 +54,16 @@ export async function fetchBase(task: FetchTask, replay: Replay, tools: FetchToo
   const route: Route = { ...choice, replay, place, newest: newerThan(choice.snapshot, listing.snapshots) };
   await writeFile(join(replay.copy, routeFile), serialize(route));
   return { ok: true, manifestName: choice.snapshot.manifestName };
+}
+
+/** After a takeover, the newest writes are in another cluster. A person can want the old data, but the operator must not start it by itself. */
+async function withSuccessor(shelf: Shelf, { target, orLess, trialMs }: Replay, choice: Choice): Promise<Choice> {
+  const isForNewest = target === 'Newest' && trialMs === undefined;
+  const by = isForNewest ? await readSuccessor(shelf, choice.snapshot.manifest.cluster.id) : undefined;
+  if (by === undefined) return choice;
+  const later = `Later writes are only in EtcdCluster ${by.name} (cluster ID ${by.clusterID}), which has taken over.`;
+  if (orLess === true) throw new Failure('MomentNotCovered', later);
+  return { ...choice, warning: `${later} ${choice.warning ?? ''}`.trim() };
 }
 
 const givenIn = async ({ manifest }: FetchTask, store: Store): Promise<Snapshot | undefined> =>

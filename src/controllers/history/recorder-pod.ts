@@ -6,6 +6,7 @@ import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { isStandby } from '../../crd/phases.ts';
+import { notedSuccessor } from '../../crd/replacement.ts';
 import type { KubeObject, ObjectMeta, Pod, Raw } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
@@ -31,6 +32,7 @@ export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
   const { history, destination, encryption } = spec.backup ?? {};
   if (isStandby(cluster)) return undefined;
   if (history === undefined || destination === undefined || status?.clusterID === undefined) return undefined;
+  const replacedBy = notedSuccessor(cluster);
   return {
     kind: 'Record',
     cluster: { namespace, name, id: status.clusterID },
@@ -42,6 +44,7 @@ export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
     intervalMs: durationMs(history.interval),
     keepMs: durationMs(history.keep),
     divergent: divergentOf(cluster),
+    ...(replacedBy && { replacedBy }),
   };
 }
 

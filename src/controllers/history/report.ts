@@ -9,7 +9,7 @@ import { bytes } from '../../values/quantity.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { knownBackup } from './known.ts';
+import { knownBackup, storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import { rests } from './recorder.ts';
 import { trialEvents } from './trial-result.ts';
@@ -19,9 +19,10 @@ import { delayMs, verdictOf, type Refusals } from './verdict.ts';
 /** Undefined: the published note is good enough. The range moves once a minute. What changes its meaning is written at once. */
 export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | undefined {
   const before = historyNoteIn(o.published);
-  const note = { at: o.now, backup: backupOf(o, refused), verdict: verdictOf(o, refused) };
+  const [backup, verdict] = [backupOf(o, refused), verdictOf(o, refused)];
+  const note = withoutUndefined<HistoryNote>({ at: o.now, backup, verdict, replacedBy: storedReplacement(o) });
   if (before === undefined || Math.abs(o.now - before.at) >= historyNoteMs) return note;
-  if (!same(outlineOf(before.backup), outlineOf(note.backup))) return note;
+  if (!same(outlineOf(before), outlineOf(note))) return note;
   return same(before.verdict, note.verdict) || isRewording(before, note)
     ? undefined
     : { ...before, verdict: note.verdict };
@@ -31,7 +32,8 @@ export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | und
 const isRewording = ({ verdict: a }: HistoryNote, { verdict: b }: HistoryNote): boolean =>
   a.status === b.status && a.reason === b.reason && !['AgentNotStarted', 'NoBase'].includes(a.reason);
 
-const outlineOf = ({ from, interruptions, trial }: BackupStatus) => [
+const outlineOf = ({ backup: { from, interruptions, trial }, replacedBy }: HistoryNote) => [
+  replacedBy ?? '',
   from === undefined,
   interruptions ?? [],
   trial ?? {},

@@ -5,12 +5,14 @@ import { agentContainer } from '../../agent/task.ts';
 import type { Verdict } from '../../crd/conditions.ts';
 import { historyNoteIn } from '../../crd/history-note.ts';
 import { isStandby } from '../../crd/phases.ts';
+import { successorIn } from '../../crd/replacement.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { withFullStop } from '../../values/sentence.ts';
 import { milliseconds } from '../../values/time.ts';
 import { containerAtWork, troubleOfWait, waitOf } from '../agent-state.ts';
 import { openBase } from './bases.ts';
+import { storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import { givesWay, recorderOf, rests, saidNow, saidOfCluster } from './recorder.ts';
 
@@ -32,7 +34,15 @@ const lateMs = 30_000;
 
 export function verdictOf(o: ObservedHistory, refused: Refusals): Verdict {
   if (isStandby(o.cluster)) return no('Standby', 'The cluster is a copy. The history begins after the takeover.');
-  return o.volume?.isDeleted === true ? no('StoreRefused', claimDeleted) : ofRecording(o, refused);
+  return o.volume?.isDeleted === true ? no('StoreRefused', claimDeleted) : (replaced(o) ?? ofRecording(o, refused));
+}
+
+function replaced(o: ObservedHistory): Verdict | undefined {
+  const by = successorIn(storedReplacement(o), o.cluster.status?.clusterID);
+  return (
+    by &&
+    no('Replaced', `The history ends: replaced.json in the store says that EtcdCluster ${by.name} has taken over.`)
+  );
 }
 
 function ofRecording(o: ObservedHistory, refused: Refusals): Verdict {

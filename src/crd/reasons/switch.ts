@@ -27,6 +27,6 @@ export const switchReasons = {
   ),
   Replaced: person(
     'Another cluster takes over from this one, or has taken over. This cluster accepts no writes.',
-    'Nothing during the switch. Afterwards, delete this EtcdCluster when you no longer need its data.',
+    'Nothing during the switch. Afterwards, delete this EtcdCluster when you no longer need its data. To use it again, give it data with an EtcdOperation of type Restore.',
   ),
 } as const;

@@ -1,8 +1,8 @@
 // Restores to a moment of a history: the whole loop against fakes. What the agents do with real data is in test/contract/etcd-moments.contract.ts.
 import { expect, test } from '@jest/globals';
 import { taskVariable } from '../../../src/agent/task.ts';
-import { etcdSnapshots } from '../../../src/crd/kinds.ts';
-import { labels } from '../../../src/crd/labels.ts';
+import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
+import { annotations, labels } from '../../../src/crd/labels.ts';
 import type { Restore } from '../../../src/crd/restore.ts';
 import { claims, pods } from '../../../src/kube/objects.ts';
 import { milliseconds, rfc3339 } from '../../../src/values/time.ts';
@@ -184,4 +184,20 @@ test('the policy Snapshot takes the newest moment, or less with a warning', asyn
     async () => (await ground.cluster()).status?.recoveries?.[0]?.newClusterID !== undefined,
   );
   expect((await ground.cluster()).status?.bootstrap?.reached).toMatchObject(ground.kubelet.reached);
+});
+
+test('after a takeover, the policy Snapshot restores nothing, and a person can', async () => {
+  const { ground, clusterID, old } = await running(1);
+  const backup = { destination: found.location.destination, history: {} };
+  await edit(ground, { backup, recovery: { quorumLoss: { policy: 'Snapshot', after: '1m' } } });
+  const metadata = { annotations: { [annotations.replacedBy]: `${clusterID}/beef/next` } };
+  await ground.others.patch(etcdClusters, at, { metadata });
+  loseAll(ground, old);
+  const [operator, end] = [new Operator(ground), ground.now + 120_000];
+  await untilTrue(ground, operator, async () => ground.now > end);
+  const { plan, restore, recoveries } = (await ground.cluster()).status ?? {};
+  expect([plan?.reason, restore, recoveries]).toEqual(['Replaced', undefined, undefined]);
+  await ask(ground, 'back', { type: 'Restore', clusterID, restore: newest });
+  expect(await finish(ground, operator)).toMatchObject({ result: 'Succeeded' });
+  await untilSettled(ground, operator);
 });

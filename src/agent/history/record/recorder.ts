@@ -17,6 +17,7 @@ import { Shelf } from '../shelf.ts';
 import { Cutter } from './cutter.ts';
 import { Keeper } from './keeper.ts';
 import { exactly, storedStateOf } from './state.ts';
+import { Succession } from './succession.ts';
 import { Troubles } from './troubles.ts';
 import { Uploads } from './uploads.ts';
 
@@ -60,6 +61,7 @@ export class Recorder {
   readonly #tools: RecordTools;
   readonly #shelf: Shelf;
   readonly #keeper: Keeper;
+  readonly #succession: Succession;
   readonly #troubles: Troubles;
   readonly #uploads: Uploads;
   readonly #ended = new AbortController();
@@ -74,9 +76,11 @@ export class Recorder {
     this.#tools = tools;
     this.#shelf = new Shelf(tools.store, task.destination, task.cluster);
     this.#keeper = new Keeper(this.#shelf, task);
+    this.#succession = new Succession(this.#shelf, task);
     this.#troubles = new Troubles(tools.pace.againMs, this.#ended.signal);
     this.#uploads = new Uploads(this.#troubles, tools.waitingBytes, (run) => {
       this.#keeper.stored(run);
+      this.#succession.lookSoon();
       this.#completeTime = Math.max(this.#completeTime, run.end.time);
       if (this.#isDue) this.#cutIfFree();
     });
@@ -88,13 +92,16 @@ export class Recorder {
     const reporting = setInterval(() => this.#report(), pace.lineMs);
     const cutting = setInterval(() => this.#cutIfFree(), this.#task.intervalMs);
     try {
-      const starting = this.#troubles.outlast('listing', () => this.#keeper.start());
+      const starting = this.#troubles.outlast('listing', () =>
+        this.#succession.look().then(() => this.#keeper.start()),
+      );
       const stopped = aborted(stopping).catch(() => undefined);
       const last = await Promise.race([starting, stopped]);
       if (stopping.aborted) return;
       const position = last && this.#continue(last.part, last.end);
       const overdue = stopped.then(() => delay(lastLookMs, undefined, { signal: this.#ended.signal }));
-      await Promise.race([this.#follower(position).run(), this.#keep(), overdue]);
+      const guarding = this.#succession.keep(this.#source(), this.#troubles);
+      await Promise.race([this.#follower(position).run(), this.#keep(), guarding, overdue]);
       this.#cutter?.cutRest();
       await this.#uploads.done();
       this.#report();
@@ -125,10 +132,7 @@ export class Recorder {
   }
 
   #follower(position: Position | undefined): Follower {
-    const [{ cluster, endpoints, divergent, salt, recipients }, { identity, pace, stopping }] = [
-      this.#task,
-      this.#tools,
-    ];
+    const [{ cluster, salt, recipients }, { pace, stopping }] = [this.#task, this.#tools];
     const listener: Listener = {
       begin: (cause, position, member) => {
         this.#cutter?.cutRest();
@@ -146,9 +150,13 @@ export class Recorder {
       trouble: (error) =>
         error === undefined ? this.#troubles.clear('following') : this.#troubles.note('following', error),
     };
+    return new Follower({ source: this.#source(), listener, salt, pace, stopping }, position);
+  }
+
+  #source(): Source {
+    const { cluster, endpoints, divergent } = this.#task;
     const shunned = divergent.map(({ id }) => fromHex(id));
-    const source = new Source({ clusterID: fromHex(cluster.id), endpoints, shunned, identity });
-    return new Follower({ source, listener, salt, pace, stopping }, position);
+    return new Source({ clusterID: fromHex(cluster.id), endpoints, shunned, identity: this.#tools.identity });
   }
 
   /** Ends only with the recorder. */
@@ -160,6 +168,7 @@ export class Recorder {
       if (listedAt === -Infinity) this.#report();
       if (listsAll) listedAt = performance.now();
       this.#reachSnapshots();
+      this.#succession.lookSoon();
       await keeper.deleteOld().then(
         () => this.#troubles.clear('deleting'),
         (error: unknown) => this.#troubles.note('deleting', error),
@@ -187,6 +196,7 @@ export class Recorder {
       time: exactly(Date.now()),
       ...storedStateOf(listing ?? { runs: [], voids: [], snapshots: [] }, this.#task.cluster.id, expired),
       completeTime: listing === undefined || this.#completeTime === 0 ? undefined : exactly(this.#completeTime),
+      replacedBy: this.#succession.found,
       trouble: this.#troubles.worst(this.#tools.pace.lineMs),
     });
   }

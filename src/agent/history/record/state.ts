@@ -4,7 +4,7 @@ import { hourFolder } from '../names.ts';
 import type { HistoryState, Interruption } from '../record-task.ts';
 import { overviewOf, stretchesOf, type Listing, type Stretch } from '../stretches.ts';
 
-type Stored = Omit<HistoryState, 'time' | 'completeTime' | 'trouble'>;
+type Stored = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'trouble'>;
 
 export const exactly = (time: number): string => new Date(time).toISOString();
 

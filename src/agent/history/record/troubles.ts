@@ -6,7 +6,7 @@ import { isRefusal } from '../follow/source.ts';
 import type { HistoryState } from '../record-task.ts';
 
 /** What loses writes comes first. */
-const works = ['packing', 'writing', 'following', 'listing', 'deleting'] as const;
+const works = ['packing', 'writing', 'marking', 'following', 'fencing', 'listing', 'deleting'] as const;
 
 type Work = (typeof works)[number];
 
@@ -59,6 +59,8 @@ const shortened = (message: string): string => (message.length > 200 ? `${messag
 const doings: Readonly<Record<Work, string>> = {
   packing: 'pack writes',
   writing: 'store writes',
+  marking: 'read or write replaced.json',
+  fencing: 'stop the writes of etcd',
   following: 'read from etcd',
   listing: 'list the history',
   deleting: 'delete old writes',

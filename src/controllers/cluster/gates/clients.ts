@@ -1,11 +1,11 @@
 // The steps that bring the clients of the source to the members, after the takeover. Pure.
+import { replacementNote } from '../../../crd/replacement.ts';
 import { same } from '../../../values/same.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { copyMembers } from '../assess/standby.ts';
 import { canBeDeleted } from '../assess/switch.ts';
 import { desiredClientService } from '../desired/services.ts';
-import { replacementNote } from '../observed/fence.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isEtcdCluster, type OldPod } from '../observed/old.ts';
 import type { SwitchStatus } from '../../../crd/switch.ts';
@@ -50,12 +50,15 @@ export const stopSource = (o: Observed, note: SwitchStatus): readonly Step[] => 
 
 /** Before its Pods go: without them, the operator of the source cannot see the fence. */
 function noteReplaced(o: Observed): readonly Step[] {
-  const { namespace, name } = clusterName(o);
   const source = o.old?.cluster;
-  if (source?.namespace !== namespace || source.isNoted) return [];
+  // Anybody can run an etcd that claims to be a cluster of another namespace. So there, a person sets the annotation.
+  if (source?.namespace !== clusterName(o).namespace || source.isNoted) return [];
+  return [{ kind: 'NoteReplaced', name: source.name, uid: source.uid, note: noteForSource(o) }];
+}
+
+export function noteForSource(o: Observed): string {
   const sourceID = o.cluster.status?.standby?.sourceClusterID ?? '';
-  const note = replacementNote(sourceID, { clusterID: latchedClusterID(o) ?? '', name });
-  return [{ kind: 'NoteReplaced', name: source.name, uid: source.uid, note }];
+  return replacementNote(sourceID, { clusterID: latchedClusterID(o) ?? '', name: clusterName(o).name });
 }
 
 /** Also by the Pods themselves: DNS can forget the name of a Pod that is not ready, and the feeder then misses it. */

@@ -1,4 +1,6 @@
 // What a switch waits for. Each of these waits holds back a deletion and a pause, and lets the other rules keep the feeder and the members. Pure.
+import { etcdClusters, group } from '../../../crd/kinds.ts';
+import { annotations, labels } from '../../../crd/labels.ts';
 import { fenceRoles } from '../../../etcd/auth.ts';
 import type { SwitchStatus } from '../../../crd/switch.ts';
 import { listedShortly } from '../../../values/sentence.ts';
@@ -7,7 +9,7 @@ import { latchedClusterID } from '../assess/identity.ts';
 import { answeringElsewhere, answeringPods, canBeDeleted, feederOn } from '../assess/switch.ts';
 import { isBeingDeleted, isPaused } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
-import { isSourceSilent, moveServices, notedPods, stopSource } from './clients.ts';
+import { isSourceSilent, moveServices, noteForSource, notedPods, stopSource } from './clients.ts';
 import { howToStop, podNames } from './old-objects.ts';
 import { stalled, wait, type Held } from './rule.ts';
 
@@ -77,10 +79,17 @@ function whyNotSilent(o: Observed, note: SwitchStatus): Held {
   const isEnding = (note.pods ?? []).length > 0 && o.now - milliseconds(note.takeoverTime ?? '') < endsWithinMs;
   const addresses = [...answeringElsewhere(o), ...answeringPods(o).map(({ name }) => name)].toSorted();
   if (isEnding || addresses.length === 0) return waiting;
-  return stillAnswers(
-    listedShortly(addresses),
-    'Stop etcd there now, and for good. With systemd: `systemctl disable --now etcd`.',
-  );
+  return stillAnswers(listedShortly(addresses), howToStopElsewhere(o));
+}
+
+/** The annotation comes first: without members, nothing else tells an EtcdCluster and its history of the takeover. */
+function howToStopElsewhere(o: Observed): string {
+  if (o.old?.cluster === undefined)
+    return 'Stop etcd there now, and for good. With systemd: `systemctl disable --now etcd`.';
+  const { namespace, name, isNoted } = o.old.cluster;
+  return isNoted
+    ? `Stop the old members now: run \`kubectl -n ${namespace} delete pod -l ${labels.cluster}=${name} --grace-period=1\`.`
+    : `First run \`kubectl -n ${namespace} annotate --overwrite ${etcdClusters.plural}.${group}/${name} ${annotations.replacedBy}=${noteForSource(o)}\`.`;
 }
 
 const stillAnswers = (where: string, action: string): Held =>

@@ -2,9 +2,9 @@
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../../crd/labels.ts';
+import { notedSuccessor } from '../../../crd/replacement.ts';
 import { condition, type ObjectMeta, type Pod, type Service } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { notedReplacement } from './fence.ts';
 
 export interface OldObjects {
   /** Those of `standby.services` that exist. */
@@ -92,5 +92,5 @@ export const oldCluster = (cluster: EtcdCluster): OldCluster => ({
   namespace: cluster.metadata?.namespace ?? '',
   ...identityOf(cluster.metadata),
   isPaused: cluster.spec.paused || isPausedByAnnotation(cluster),
-  isNoted: notedReplacement(cluster) !== undefined,
+  isNoted: notedSuccessor(cluster) !== undefined,
 });

@@ -165,6 +165,18 @@ describe('until the source is silent', () => {
       ],
     },
     'a source outside of Kubernetes': { given: readyCopy(...outside), says, mentions: ['10.9.0.0 and 10.9.0.1'] },
+    'one of our clusters in another namespace first gets the annotation': {
+      given: readyCopy(ofOurs({ namespace: 'other' }), ...outside),
+      says,
+      commands: [
+        'kubectl -n other annotate --overwrite etcdclusters.etcdoperator.dev/old etcdoperator.dev/replaced-by=a0/c1/shop',
+      ],
+    },
+    'and then loses its Pods': {
+      given: readyCopy(ofOurs({ namespace: 'other', isNoted: true }), ...outside),
+      says,
+      commands: ['kubectl -n other delete pod -l etcdoperator.dev/cluster=old --grace-period=1'],
+    },
     'a deletion waits for it, and nothing else changes': {
       given: readyCopy(...outside, deleted),
       says: { ...says, holds: rulesWithout('everything') },

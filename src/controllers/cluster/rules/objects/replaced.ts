@@ -1,9 +1,13 @@
 // This cluster is the source of a switch: another cluster has stopped its writes, and takes over. Only that cluster can take this back.
 // Why the fence is an alarm and a role: docs/decisions/0035-the-switch.md
+import { labels } from '../../../../crd/labels.ts';
+import { isRaised } from '../../assess/alarms.ts';
+import { clusterName } from '../../assess/identity.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { kubectl, thisCluster } from '../../gates/commands.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
-import { replacementOf } from '../../observed/fence.ts';
+import { replacementOf, storedSuccessor } from '../../observed/fence.ts';
+import type { Observed } from '../../observed/observed.ts';
 
 export const replaced: Rule = {
   name: 'replaced',
@@ -17,10 +21,21 @@ export const replaced: Rule = {
       by.name === undefined
         ? `the etcd cluster ${by.clusterID} takes over, or has taken over`
         : `EtcdCluster ${by.name} (cluster ID ${by.clusterID}) has taken over`;
-    return stalled('Replaced', `This cluster accepts no writes: ${who}.`, {
-      next: 'The operator changes nothing here, and starts no member.',
-      action: `When the switch is complete and you no longer need the old data, run ${kubectl(o, `delete ${thisCluster(o)}`)}.`,
-      lacks: 'everything',
-    });
+    const [impact, action] =
+      o.membership.known && o.fence === undefined && !isRaised(o, 'CORRUPT')
+        ? ['This cluster still accepts writes, but', `Stop its members now: run ${stopMembers(o)}.`]
+        : ['This cluster accepts no writes:', afterwards(o)];
+    const next = 'The operator changes nothing here, and starts no member.';
+    return stalled('Replaced', `${impact} ${who}.`, { next, action, lacks: 'everything' });
   },
 };
+
+const stopMembers = (o: Observed): string =>
+  kubectl(o, `delete pod -l ${labels.cluster}=${clusterName(o).name} --grace-period=1`);
+
+/** The recorder ends with the EtcdCluster. */
+function afterwards(o: Observed): string {
+  const isToStore = o.cluster.spec.backup?.history !== undefined && storedSuccessor(o) === undefined;
+  const when = isToStore ? 'the condition BackedUp has the reason Replaced' : 'the switch is complete';
+  return `When ${when} and you no longer need the old data, run ${kubectl(o, `delete ${thisCluster(o)}`)}.`;
+}
