@@ -16,7 +16,7 @@ import { Bug } from '../errors.ts';
 import { flawOf, readAzureSecret, type AzureSecret } from './azure-secret.ts';
 import { extentOf, type Client, type Download } from './client.ts';
 import type { Failure } from './failures.ts';
-import { partSizeFor } from './parts.ts';
+import { partSizeFor, smallBody } from './parts.ts';
 import type { Ask, Patience } from './patience.ts';
 import { agentFor } from './proxy.ts';
 import type { StoredObject } from './store.ts';
@@ -49,7 +49,8 @@ export async function azureStore(details: Details, credentials: string, patience
     async write(name, body, { expectedSize, signal, ask }) {
       const blob = containerWith(repeating(ask)).getBlockBlobClient(name);
       const stream = Readable.from(body, { objectMode: false, signal });
-      await blob.uploadStream(stream, partSizeFor(expectedSize), atOnce, { conditions: { ifNoneMatch: '*' } });
+      const size = (expectedSize ?? Infinity) <= smallBody ? smallBody : partSizeFor(expectedSize);
+      await blob.uploadStream(stream, size, atOnce, { conditions: { ifNoneMatch: '*' } });
     },
     read: (name, from, signal) => download(containerWith, name, from, signal),
     async list(prefix, ask) {

@@ -51,19 +51,28 @@ export async function sendParts(
 /** Two parts are on their way while the third is filled. */
 const buffers = 3;
 
+/** A buffer of a whole part for each segment of a history makes Node collect all garbage each time. */
+export const smallBody = 1 << 17;
+
 /** All parts have this size, except the last. A body without content is one empty part. A part is overwritten `buffers` parts later. */
 export async function* partsOf(body: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
   const ring: Buffer[] = [];
   let [count, filled] = [0, 0];
-  const buffer = (): Buffer => (ring[count % buffers] ??= Buffer.allocUnsafeSlow(size));
+  const buffer = (needed = filled): Buffer => {
+    const old = ring[count % buffers];
+    if (old !== undefined && old.length >= needed) return old;
+    const made = Buffer.allocUnsafeSlow(count === 0 && needed <= smallBody ? smallBody : size);
+    old?.copy(made, 0, 0, filled);
+    return (ring[count % buffers] = made);
+  };
   for await (const piece of body) {
     for (let rest = piece; rest.length > 0;) {
       const taken = rest.subarray(0, size - filled);
-      buffer().set(taken, filled);
+      buffer(filled + taken.length).set(taken, filled);
       filled += taken.length;
       rest = rest.subarray(taken.length);
       if (filled < size) continue;
-      yield buffer();
+      yield buffer().subarray(0, size);
       count += 1;
       filled = 0;
     }

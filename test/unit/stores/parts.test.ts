@@ -1,6 +1,8 @@
 // The size of the parts follows the size of the database.
+import { randomBytes } from 'node:crypto';
+import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import { mostParts, partSizeFor } from '../../../src/stores/parts.ts';
+import { mostParts, partSizeFor, partsOf, smallBody } from '../../../src/stores/parts.ts';
 
 const [MiB, GiB] = [2 ** 20, 2 ** 30];
 const usualLimit = 256 * MiB;
@@ -28,4 +30,23 @@ test('parts that do not fit into the memory are refused, with the limit that the
 
 test('a small limit refuses no usual database', () => {
   expect(partSizeFor(8 * GiB, 128 * MiB)).toBe(8 * MiB);
+});
+
+test.each([0, 1, smallBody, smallBody + 1, MiB, 4 * MiB + 1])(
+  'a body of %d bytes is whole in its parts',
+  async (size) => {
+    const body = randomBytes(size);
+    const pieces = Array.from({ length: Math.ceil(size / 50_000) }, (_, n) =>
+      body.subarray(n * 50_000, (n + 1) * 50_000),
+    );
+    const parts: Buffer[] = [];
+    for await (const part of partsOf(Readable.from(pieces), MiB)) parts.push(Buffer.from(part));
+    expect(parts).toHaveLength(Math.max(1, Math.ceil(size / MiB)));
+    expect(Buffer.concat(parts).equals(body)).toBe(true);
+  },
+);
+
+test('a small body takes no buffer of a whole part', async () => {
+  const { value } = await partsOf(Readable.from([randomBytes(20_000)]), 8 * MiB).next();
+  expect(value.buffer.byteLength).toBe(smallBody);
 });
