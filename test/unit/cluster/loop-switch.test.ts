@@ -18,6 +18,7 @@ import { exampleSpec } from '../desired/example.ts';
 const resultOf = async (ground: Ground, name = 'go') => (await operationOf(ground, name))?.status;
 const phaseOf = async (ground: Ground) => (await statusIn(ground)).standby?.phase;
 const selectorOf = async (ground: Ground) => (await ground.others.get(services, old)).spec?.selector;
+const isEarly = async (ground: Ground) => (await ground.others.get(services, old)).spec?.publishNotReadyAddresses;
 const oldPods = async (ground: Ground) => (await ground.others.list(pods, { labels: oldLabels })).items;
 
 const openGates = async (ground: Ground) =>
@@ -59,6 +60,7 @@ async function expectTakenOver(ground: Ground, when = ''): Promise<void> {
   expect(await endOf(ground, when)).toEqual({ ...end, when, phase: 'TakenOver', selector });
   const names = [...(await namesIn(ground, services)), ...(await namesIn(ground, secrets))];
   expect(names.filter((name) => name.includes('feeder'))).toEqual([]);
+  expect(await isEarly(ground)).toBeUndefined();
   await expectWhole(ground, 3, when);
 }
 
@@ -78,6 +80,7 @@ test('one pass after the fence brings the clients to the members, and no pass wa
   expect([ground.feeders.switch.isFenced, operator.nextMs]).toEqual([true, 0]);
   await operator.pass();
   expect(await selectorOf(ground)).toMatchObject({ [labels.cluster]: 'shop' });
+  expect(await isEarly(ground)).toBe(true);
   expect(await openGates(ground)).toHaveLength(3);
   expect((await oldPods(ground)).map(({ metadata }) => metadata?.deletionGracePeriodSeconds)).toEqual([1, 1]);
   const { length } = operator.writes;

@@ -24,15 +24,16 @@ export const letClientsIn = (o: Observed): readonly Step[] =>
     ];
   });
 
-export function moveServices(o: Observed): readonly Step[] {
+/** `early`: the Services do not wait for the kubelets to call the members ready. The next move ends that. */
+export function moveServices(o: Observed, early = false): readonly Step[] {
   const wanted = desiredClientService(clusterName(o), o.cluster.spec.service).spec?.selector ?? {};
   const fit = (o.old?.services ?? []).filter((service) => whyUnfit(o, service) === undefined);
-  return fit.flatMap(({ name, uid, selector, owners }): Step[] => {
+  return fit.flatMap(({ name, uid, selector, owners, isEarly }): Step[] => {
     const isOfCluster = owners.some(isEtcdCluster);
-    if (same(selector, wanted) && !isOfCluster) return [];
+    if (same(selector, wanted) && !isOfCluster && isEarly === undefined) return [];
     const removed = Object.fromEntries(Object.keys(selector).map((label) => [label, null]));
     const staying = isOfCluster ? { owners: owners.filter((owner) => !isEtcdCluster(owner)) } : {};
-    return [{ kind: 'MoveService', name, uid, selector: { ...removed, ...wanted }, ...staying }];
+    return [{ kind: 'MoveService', name, uid, selector: { ...removed, ...wanted }, early, ...staying }];
   });
 }
 

@@ -23,6 +23,8 @@ export interface OldService {
   /** `Address`: clients use an address that stays, whatever the selector is. */
   readonly type: 'Address' | 'Headless' | 'ExternalName';
   readonly selector: Readonly<Record<string, string>>;
+  /** The Service also leads to Pods that are not ready. */
+  readonly isEarly?: true;
   /** The ports of Pods that the Service leads to: names or numbers. */
   readonly targets: readonly string[];
   readonly owners: readonly Owner[];
@@ -60,6 +62,7 @@ export const oldService = ({ metadata, spec = {} }: Service): OldService => ({
   ...identityOf(metadata),
   type: spec.type === 'ExternalName' ? 'ExternalName' : spec.clusterIP === 'None' ? 'Headless' : 'Address',
   selector: spec.selector ?? {},
+  ...(spec.publishNotReadyAddresses === true ? { isEarly: true } : {}),
   targets: (spec.ports ?? []).map(({ port, targetPort = port }) => String(targetPort)),
   owners: metadata?.ownerReferences ?? [],
 });

@@ -17,6 +17,7 @@ interface MoveService {
   readonly uid: string;
   /** A null removes a label of the old selector. */
   readonly selector: Readonly<Record<string, string | null>>;
+  readonly early: boolean;
   /** Only for a Service of an EtcdCluster: the owners that stay. Otherwise Kubernetes would delete the Service with the source. */
   readonly owners?: readonly Owner[];
 }
@@ -38,13 +39,14 @@ export const switchSteps: Definitions<SwitchStep> = {
     target: ({ note }) => note.operation,
   },
   MoveService: {
-    execute({ kube }, o, { name, uid, selector, owners }) {
+    execute({ kube }, o, { name, uid, selector, early, owners }) {
       const unlabelled = { [labels.managedBy]: null, [labels.cluster]: null, [labels.clusterUID]: null };
       const released = owners && { ownerReferences: [...owners], labels: unlabelled };
-      return kube.patch(services, at(o, name), { metadata: { uid, ...released }, spec: { selector } });
+      const spec = { selector, publishNotReadyAddresses: early || null };
+      return kube.patch(services, at(o, name), { metadata: { uid, ...released }, spec });
     },
-    words: ({ name, selector, owners }) =>
-      `${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${pairs(selector)}`,
+    words: ({ name, selector, early, owners }) =>
+      `${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${pairs(selector)}${early ? ', also for Pods that are not ready' : ''}`,
     target: ({ name }) => name,
   },
   NoteReplaced: {

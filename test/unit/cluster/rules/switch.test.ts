@@ -88,12 +88,12 @@ describe('while the source is fenced', () => {
 });
 
 describe('the takeover', () => {
-  const promotion = [...forAll('Latch'), 'OrderFeeder TakeOver', ...forAll('SetInQuorum'), 'MoveService old'];
+  const promotion = [...forAll('Latch'), 'OrderFeeder TakeOver', 'MoveService old', ...forAll('SetInQuorum')];
   const first = ['SetPhase TakingOver', 'RecordSwitch go', ...promotion];
   const both = ['DeleteOldPod old-0', 'DeleteOldPod old-1'];
   const takingOver = (feeder?: Parameters<typeof inPhase>[1]) => inPhase('TakingOver', feeder, { revision: 70 });
   table(switching, {
-    'phase, notes, promotion, gates, selectors, old Pods': {
+    'phase, notes, promotion, selectors, gates, old Pods': {
       given: readyCopy(equal),
       says: acts('TakingOver', ...first, ...both),
     },

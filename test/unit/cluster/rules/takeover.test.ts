@@ -33,6 +33,10 @@ table(takeover, {
   'no Service moves to a copy': { given: readyCopy() },
   'no Service moves before a member leads': { given: readyCopy(inPhase('TakingOver')) },
   'the Services come first': { given: readyCopy(takenOver()), says: moves },
+  'a Service stops leading to Pods that are not ready': {
+    given: readyCopy(takenOver(), moved, oldService({ isEarly: true }), gone, silent),
+    says: moves,
+  },
   'then the old Pods': { given: readyCopy(takenOver(), moved), says: stopsBoth },
   'a Service that cannot move keeps no old Pod alive': { given: readyCopy(takenOver(), refused), says: stopsBoth },
   'a Pod without a PVC stays': {

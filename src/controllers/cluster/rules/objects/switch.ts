@@ -153,12 +153,12 @@ function takeOver(o: Observed, note: SwitchStatus): Verdict {
   return actIfAny('TakingOver', takesOver(note), gates) ?? act('MovingClients', 'The members accept writes.', done);
 }
 
-/** All in one act, because clients wait. */
+/** All in one act, because clients wait. The Services come before the gates: kube-proxy applies a second change a second after the first. */
 function promote(o: Observed, note: SwitchStatus): readonly Step[] {
   const order = orderSwitch(o, note, 'TakeOver');
   if (order.length === 0) return [];
   const notes = copyMembers(o)
     .filter(({ latch }) => latch.standby !== 'TakenOver')
     .flatMap((m) => latchStep(m, { standby: 'TakenOver' }));
-  return [...notes, ...order, ...letClientsIn(o), ...moveServices(o), ...stopSource(o, note)];
+  return [...notes, ...order, ...moveServices(o, true), ...letClientsIn(o), ...stopSource(o, note)];
 }
