@@ -27,7 +27,8 @@ const fewestRuns = 3;
 type Report = (line: string) => void;
 
 /** If a benchmark fails, the others run, the page stays as it is, and the function throws at the end. */
-export async function bench({ names, gone, runs, minutes = 60 }: BenchOptions, report: Report): Promise<void> {
+export async function bench(options: BenchOptions, report: Report): Promise<void> {
+  const { names, gone, runs } = options;
   for (const sentence of gone) report(sentence);
   if (names.length === 0) return;
   // Before the load of the local cluster.
@@ -35,8 +36,10 @@ export async function bench({ names, gone, runs, minutes = 60 }: BenchOptions, r
   await using ground = groundOnDemand(report);
   const all: Figures[] = [];
   await oneByOne(names, report, async (name) => {
-    const times = runs ?? (name === 'create' ? 7 : fewestRuns);
-    const figures = await measure(name, ground.get, name === 'standby' ? minutes : times, report);
+    const figures =
+      name === 'fleet'
+        ? { amounts: await measureFleet(await ground.get(), options, report) }
+        : await measure(name, ground.get, timesOf(name, options), report);
     all.push(figures);
     report(`\n${tablesOf([figures])}\n`);
   });
@@ -48,8 +51,18 @@ export async function bench({ names, gone, runs, minutes = 60 }: BenchOptions, r
   report(`written to ${file}`);
 }
 
-/** `times`: runs, or the minutes of `standby`. */
-async function measure(name: Benchmark, ground: GetGround, times: number, report: Report): Promise<Figures> {
+/** Runs, or the minutes of `standby`. */
+function timesOf(name: Benchmark, { runs, minutes = 60 }: BenchOptions): number {
+  if (name === 'standby') return minutes;
+  return runs ?? (name === 'create' ? 7 : fewestRuns);
+}
+
+async function measure(
+  name: Exclude<Benchmark, 'fleet'>,
+  ground: GetGround,
+  times: number,
+  report: Report,
+): Promise<Figures> {
   switch (name) {
     case 'snapshot': {
       const saved = await measureSnapshot(times, report);
@@ -65,8 +78,6 @@ async function measure(name: Benchmark, ground: GetGround, times: number, report
       return { costs: [await measureIdle(await ground(), report)] };
     case 'users':
       return { compared: [await measureUsers(await ground(), times, report)] };
-    case 'fleet':
-      return { costs: [await measureFleet(await ground(), report)] };
     default:
       return { compared: await compare(await ground(), { name, times, report }) };
   }

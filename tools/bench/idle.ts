@@ -38,7 +38,7 @@ export async function measureIdle(ground: LocalGround, report: (line: string) =>
   });
 }
 
-export async function measureCosts(ground: Ground, title: string, report: (line: string) => void): Promise<Costs> {
+async function measureCosts(ground: Ground, title: string, report: (line: string) => void): Promise<Costs> {
   report(`${title}: waiting until all is calm, then measuring`);
   await sleep(calmMs);
   const seen = [await pagesOf(ground)];
@@ -50,7 +50,7 @@ export async function measureCosts(ground: Ground, title: string, report: (line:
 }
 
 /** The metrics of each replica, by the name of its Pod. */
-type PagesByReplica = ReadonlyMap<string, string>;
+export type PagesByReplica = ReadonlyMap<string, string>;
 
 async function pagesOf({ api }: Ground): Promise<PagesByReplica> {
   const labels = 'app.kubernetes.io/name=etcd-operator';
@@ -93,7 +93,7 @@ function replicaIn(pages: readonly string[], inMinutes: number): Replica {
 }
 
 /** The sum of all series of a metric, in the text that Prometheus reads. */
-function total(page: string, metric: string): number {
+export function total(page: string, metric: string): number {
   const series = page.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)`, 'gm'));
   return [...series].reduce((sum, [, value]) => sum + Number(value), 0);
 }

@@ -3,8 +3,8 @@ import { parseArgs } from 'node:util';
 import { goneBenchmarks } from './gone.mjs';
 
 /**
- * In the order in which they run. An agent is measured before the local cluster starts, an idle operator is young, and the fleet leaves a
- * hundred clusters behind.
+ * In the order in which they run. An agent is measured before the local cluster starts, an idle operator is young, and the fleet leaves
+ * its clusters behind.
  */
 export const benchmarks = [
   'snapshot',
@@ -38,6 +38,10 @@ export interface BenchOptions {
   readonly runs?: number;
   /** How long the copy of `standby` follows. Default: an hour. */
   readonly minutes?: number;
+  /** How many clusters `fleet` creates. Default: 300. */
+  readonly clusters?: number;
+  /** How many replicas share them, after one has carried all. Default: 2. */
+  readonly replicas?: number;
 }
 
 /** Throws a sentence for the user if it does not understand an argument. */
@@ -46,6 +50,8 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
     only: { type: 'string', multiple: true },
     runs: { type: 'string' },
     minutes: { type: 'string' },
+    clusters: { type: 'string' },
+    replicas: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args: [...args], options });
   const words = values.only?.flatMap((word) => word.split(',')) ?? [...benchmarks];
@@ -54,13 +60,15 @@ export function parseBenchArguments(args: readonly string[]): BenchOptions {
   const gone = [...goneBenchmarks]
     .filter(([word]) => words.includes(word))
     .map(([word, test]) => `The benchmark ${word} is gone: ${test} covers its subject.`);
-  return { names, gone, ...countOf('runs', values.runs), ...countOf('minutes', values.minutes) };
+  return { names, gone, ...Object.fromEntries(counts.flatMap((option) => countOf(option, values[option]))) };
 }
 
-function countOf(option: 'runs' | 'minutes', word: string | undefined): Pick<BenchOptions, 'runs' | 'minutes'> {
-  if (word === undefined) return {};
+const counts = ['runs', 'minutes', 'clusters', 'replicas'] as const;
+
+function countOf(option: string, word: string | undefined): [string, number][] {
+  if (word === undefined) return [];
   if (!/^[1-9]\d*$/.test(word)) throw new Error(`--${option} needs a number from 1, not "${word}"`);
-  return { [option]: Number(word) };
+  return [[option, Number(word)]];
 }
 
 function benchmarkNamed(word: string): Benchmark {

@@ -13,12 +13,12 @@ export interface Row extends Readonly<Record<By, readonly Took[]>> {
   readonly title: string;
 }
 
-/** A figure with a target. */
 export interface Amount {
   /** Ends with the unit. */
   readonly title: string;
   readonly values: readonly number[];
-  readonly most: number;
+  /** The target. Absent: the figure has none. */
+  readonly most?: number;
 }
 
 /** What one benchmark has measured. */
@@ -52,11 +52,15 @@ export function tablesOf(all: readonly Figures[]): string {
   const amounts = table(
     ['', 'measured', 'target'],
     all.flatMap(({ amounts = [] }) =>
-      amounts.map(({ title, values, most }) => [title, spread(values, 1), `at most ${most}`]),
+      amounts.map(({ title, values, most }) => [title, spread(values, 1), most === undefined ? '' : `at most ${most}`]),
     ),
   );
   return [times, costs, amounts].filter((text) => text !== '').join('\n\n');
 }
+
+/** For a figure that is printed before its table is complete. */
+export const lineOf = ({ title, values, most }: Amount): string =>
+  `${title}: ${spread(values, 1)}${most === undefined ? '' : `, target: at most ${most}`}`;
 
 function timeCells({ title, operator, hand }: Row): readonly string[] {
   const seconds = (all: readonly Took[]) => all.map(({ ms }) => ms / 1000);
@@ -92,9 +96,10 @@ function median(values: readonly number[]): number {
   return ((sorted[Math.floor(at)] ?? 0) + (sorted[Math.ceil(at)] ?? 0)) / 2;
 }
 
-/** `**7.0** (6.6 to 7.8)`: median, least and most. Empty without values. */
+/** `**7.0** (6.6 to 7.8)`: median, least and most. Empty without values, and without brackets for one. */
 function spread(values: readonly number[], digits: number): string {
   if (values.length === 0) return '';
+  if (values.length === 1) return `**${median(values).toFixed(digits)}**`;
   const [least, most] = [Math.min(...values), Math.max(...values)];
   return `**${median(values).toFixed(digits)}** (${least.toFixed(digits)} to ${most.toFixed(digits)})`;
 }

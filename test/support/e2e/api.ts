@@ -2,7 +2,7 @@
 // It shares no code with the operator's client. Every call has a deadline.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { Agent, request } from 'node:http';
+import { Agent, request, type ClientRequest, type RequestOptions } from 'node:http';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -66,21 +66,8 @@ export async function openApi(kubectl: string, kubeconfig: string): Promise<Api>
     throw new Refusal(`kubectl cannot use the kubeconfig ${kubeconfig}. Set KUBECONFIG to the file of your cluster`);
   }
   const agent = new Agent({ keepAlive: true });
-  const send: Send = async (method, path, { body, type = 'application/json', deadlineMs = callDeadlineMs } = {}) => {
-    const sent = body === undefined ? '' : JSON.stringify(body);
-    // Said by ourselves: Node sends a DELETE with a body but without its length, which the next request on the connection pays for.
-    const headers = { host: 'localhost', 'content-type': type, 'content-length': Buffer.byteLength(sent) };
-    const signal = AbortSignal.timeout(deadlineMs);
-    const call = request({ socketPath, path, method, headers, agent, signal });
-    call.end(sent);
-    const [answer] = await once(call, 'response', { signal });
-    const answered = await text(answer);
-    if (answer.statusCode < 300) return answered;
-    throw new ApiError(answer.statusCode, `${method} ${path}: ${answer.statusCode} ${messageOf(answered)}`);
-  };
   return {
-    ...verbs(send),
-    watch: (kind, at, signal) => follow(socketPath, watchPath(kind, at), signal),
+    ...callsOver((options) => request({ ...options, socketPath }), agent),
     async [Symbol.asyncDispose]() {
       agent.destroy();
       proxy.kill('SIGTERM');
@@ -88,6 +75,26 @@ export async function openApi(kubectl: string, kubeconfig: string): Promise<Api>
       await rm(folder, { recursive: true, force: true });
     },
   };
+}
+
+/** Begins a request to the API server. */
+type Open = (options: RequestOptions) => ClientRequest;
+
+/** `agent` has the connections of all requests but watches. */
+export function callsOver(open: Open, agent: Agent): Omit<Api, typeof Symbol.asyncDispose> {
+  const send: Send = async (method, path, { body, type = 'application/json', deadlineMs = callDeadlineMs } = {}) => {
+    const sent = body === undefined ? '' : JSON.stringify(body);
+    // Said by ourselves: Node sends a DELETE with a body but without its length, which the next request on the connection pays for.
+    const headers = { host: 'localhost', 'content-type': type, 'content-length': Buffer.byteLength(sent) };
+    const signal = AbortSignal.timeout(deadlineMs);
+    const call = open({ path, method, headers, agent, signal });
+    call.end(sent);
+    const [answer] = await once(call, 'response', { signal });
+    const answered = await text(answer);
+    if (answer.statusCode < 300) return answered;
+    throw new ApiError(answer.statusCode, `${method} ${path}: ${answer.statusCode} ${messageOf(answered)}`);
+  };
+  return { ...verbs(send), watch: (kind, at, signal) => follow(open, watchPath(kind, at), signal) };
 }
 
 interface SendOptions {
@@ -99,8 +106,8 @@ interface SendOptions {
 type Send = (method: string, path: string, options?: SendOptions) => Promise<string>;
 
 /** On a connection of its own, for as long as it takes. */
-async function* follow<T>(socketPath: string, path: string, signal: AbortSignal): AsyncGenerator<WatchEvent<T>> {
-  const call = request({ socketPath, path, headers: { host: 'localhost' }, signal });
+async function* follow<T>(open: Open, path: string, signal: AbortSignal): AsyncGenerator<WatchEvent<T>> {
+  const call = open({ path, headers: { host: 'localhost' }, signal });
   // Whoever stops to listen breaks the connection; what is wrong while somebody listens is thrown below.
   call.on('error', () => undefined);
   call.end();

@@ -1,170 +1,189 @@
-// Scheduler, kubelet and provisioner for the Pods of a fleet: whatever the operator makes comes up as a fake member at an address of its
-// own. Pods are only ever brought up: an idle fleet loses none.
-import { labels } from '../../../src/crd/labels.ts';
-import { ticketKeys } from '../../../src/etcd/ticket.ts';
-import type { Claim, ConfigMap, Kind, KubeObject, Pod } from '../../../src/kube/objects.ts';
-import { ApiError, pathOf, type Api, type Stored } from '../../../test/support/e2e/api.ts';
-import { claims, configMaps, pods, volumes, type Volume } from '../../../test/support/e2e/kinds.ts';
-import { FakeEtcd } from '../../../test/support/fake-etcd.ts';
-import { FakeDisk } from '../../../test/support/fake-raft.ts';
-import { addressOf, storageClassName } from './layout.ts';
-import { serveMember } from './member-server.ts';
-import { nodeOf } from './nodes.ts';
-import { podStatus, saysTheSame } from './pod-status.ts';
+// Scheduler and kubelets of a fleet: each Pod of a member comes up as a fake member at an address of its own. As in Kubernetes, a Pod gets
+// its node when its PVC is bound, and a container that waits is tried again when its Pod changes, or after ten seconds.
+import { ticketName } from '../../../src/controllers/cluster/desired/names.ts';
+import type { ConfigMap, Pod } from '../../../src/kube/objects.ts';
+import { pathOf, type Api, type Stored } from '../../../test/support/e2e/api.ts';
+import { configMaps, pods } from '../../../test/support/e2e/kinds.ts';
+import { argumentsOf, variablesOf } from '../../../test/support/fake-container.ts';
+import type { FakeDisk } from '../../../test/support/fake-raft.ts';
+import { backOff, statusOf, type Ended, type Sandbox } from '../../../test/support/fake-sandbox.ts';
+import { follow, keyOf, passing, placeOf, type At } from './api.ts';
+import { addressOf, schedulerName } from './layout.ts';
+import type { Members } from './members.ts';
+import { keepVolumes } from './volumes.ts';
 
-interface Sandbox {
-  readonly ip: string;
-  readonly node: string;
+const tryAgainMs = 10_000;
+
+/** A kubelet lists its containers once a second. */
+const noticeMs = 1_000;
+
+interface Place {
   pod: Stored<Pod>;
-  runs: boolean;
+  readonly sandbox: Sandbox;
+  node?: string;
+  /** The labels and annotations with which the container was last tried, and when. */
+  tried?: { readonly metadata: string; readonly at: number };
+  /** The process was killed, and does not come back in this Pod. */
+  isBroken?: true;
+  /** Each Pod has one request at a time, and waits for no other Pod. */
+  work: Promise<void>;
+  /** The version of the Pod that the last request has made old. */
+  outdated?: string | undefined;
 }
 
-export interface KubeletOptions {
-  readonly api: Api;
-  readonly namespace: string;
-  readonly signal: AbortSignal;
-}
+export class Kubelet {
+  readonly #api: Api;
+  readonly #members: Members;
+  readonly #nodes: readonly string[];
+  /** By namespace and name, as are the next two. */
+  readonly #places = new Map<string, Place>();
+  readonly #tickets = new Map<string, ConfigMap['data']>();
+  readonly #disks = new Map<string, FakeDisk>();
+  #addresses = 0;
+  /** By namespace: the number of the node for its next Pod. */
+  readonly #nextNodes = new Map<string, number>();
 
-export async function runKubelet(options: KubeletOptions): Promise<void> {
-  const kubelet = new Kubelet(options);
-  const ticking = setInterval(() => kubelet.tick(), 1000);
-  try {
-    await Promise.all([
-      follow(options, pods, (pod) => kubelet.onPod(pod)),
-      follow(options, configMaps, (ticket) => kubelet.onTicket(ticket)),
-      follow(options, claims, (claim) => kubelet.onClaim(claim)),
+  constructor(api: Api, members: Members, nodes: readonly string[]) {
+    this.#api = api;
+    this.#members = members;
+    this.#nodes = nodes;
+  }
+
+  run(): Promise<unknown> {
+    setInterval(() => this.#tick(), 1000);
+    return Promise.all([
+      follow(this.#api, pods, (pod, isGone) => this.#onPod(pod, isGone)),
+      follow(this.#api, configMaps, (map, isGone) =>
+        this.#tickets.set(keyOf(placeOf(map)), isGone ? undefined : map.data),
+      ),
+      keepVolumes(this.#api, (claim, disk) => {
+        this.#disks.set(keyOf(claim), disk);
+        const place = this.#places.get(keyOf(claim));
+        if (place !== undefined) this.#look(place);
+      }),
     ]);
-  } finally {
-    clearInterval(ticking);
   }
-}
 
-/** Begins again where the server ends a watch. */
-async function follow<T extends KubeObject>(
-  { api, namespace, signal }: KubeletOptions,
-  kind: Kind<T>,
-  tell: (object: Stored<T>) => Promise<void>,
-): Promise<void> {
-  while (!signal.aborted) {
-    for await (const { type, object } of api.watch(kind, { namespace }, signal)) {
-      if (type !== 'DELETED') await tell(object);
+  readonly addressOf = (at: At): string => this.#place(at).sandbox.ip;
+  readonly uidOf = (at: At): string | undefined => this.#places.get(keyOf(at))?.pod.metadata.uid;
+
+  /** The process ends, and so does each that the kubelet starts in this Pod. */
+  kill(at: At): void {
+    const place = this.#place(at);
+    place.isBroken = true;
+    this.#members.stop(at.namespace, place.sandbox.ip);
+    setTimeout(() => this.#ended(place, { message: '', exitCode: 137 }), noticeMs);
+  }
+
+  #place(at: At): Place {
+    const place = this.#places.get(keyOf(at));
+    if (place === undefined) throw new Error(`there is no Pod ${keyOf(at)}`);
+    return place;
+  }
+
+  #tick(): void {
+    const removed = new Set(this.#members.tick());
+    for (const place of this.#places.values()) {
+      if (removed.has(place.sandbox.ip)) this.#ended(place, { message: 'the member has been removed' });
+      else if (place.sandbox.state?.waiting !== undefined && isLongAgo(place)) this.#look(place);
     }
   }
-}
 
-class Kubelet {
-  readonly #options: KubeletOptions;
-  /** By the name of the Pod, as are the tickets. */
-  readonly #sandboxes = new Map<string, Sandbox>();
-  readonly #tickets = new Map<string, ConfigMap>();
-  /** By the name of the cluster. */
-  readonly #etcds = new Map<string, FakeEtcd>();
-
-  constructor(options: KubeletOptions) {
-    this.#options = options;
+  #ended(place: Place, how: Ended): void {
+    backOff(place.sandbox, how);
+    this.#look(place);
   }
 
-  /** A second of etcd: who leads, and who has heard of it. */
-  tick(): void {
-    for (const etcd of this.#etcds.values()) etcd.tick();
-  }
-
-  async onPod(pod: Stored<Pod>): Promise<void> {
-    const { name } = pod.metadata;
-    const number = this.#sandboxes.size;
-    const sandbox = this.#sandboxes.get(name) ?? { ip: addressOf(number), node: nodeOf(number), pod, runs: false };
-    sandbox.pod = pod;
-    this.#sandboxes.set(name, sandbox);
-    if (pod.spec?.nodeName === undefined) await this.#bind(sandbox);
-    else await this.#sync(sandbox);
-  }
-
-  async onTicket(ticket: Stored<ConfigMap>): Promise<void> {
-    const member = ticket.metadata.labels?.[labels.member];
-    if (member === undefined) return;
-    this.#tickets.set(member, ticket);
-    const sandbox = this.#sandboxes.get(member);
-    if (sandbox?.pod.spec?.nodeName !== undefined) await this.#sync(sandbox);
-  }
-
-  async onClaim(claim: Stored<Claim>): Promise<void> {
-    if (claim.status?.phase !== 'Bound') await this.#options.api.create(volumes, volumeFor(claim)).catch(passing);
-  }
-
-  async #bind({ pod, node: name }: Sandbox): Promise<void> {
-    const body = {
-      apiVersion: 'v1',
-      kind: 'Binding',
-      metadata: { name: pod.metadata.name },
-      target: { kind: 'Node', name },
-    };
-    await this.#options.api.raw('POST', `${pathOf(pods, placeOf(pod))}/binding`, { body }).catch(passing);
-  }
-
-  async #sync(sandbox: Sandbox): Promise<void> {
-    const { pod, ip } = sandbox;
-    const ticket = this.#tickets.get(pod.metadata.name);
-    if (!sandbox.runs && ticket !== undefined) {
-      sandbox.runs = true;
-      await this.#start(pod, ip, ticket);
+  #onPod(pod: Stored<Pod>, isGone: boolean): void {
+    if (pod.spec?.schedulerName !== schedulerName) return;
+    const at = placeOf(pod);
+    const known = this.#places.get(keyOf(at));
+    if (known !== undefined && (isGone || known.pod.metadata.uid !== pod.metadata.uid)) {
+      this.#members.stop(at.namespace, known.sandbox.ip);
+      this.#places.delete(keyOf(at));
     }
-    const status = podStatus(sandbox.pod, ip, sandbox.runs);
-    if (saysTheSame(sandbox.pod.status, status)) return;
-    const body = { ...sandbox.pod, apiVersion: pods.apiVersion, kind: pods.kind, status };
-    await this.#options.api.raw('PUT', `${pathOf(pods, placeOf(pod))}/status`, { body }).catch(passing);
+    if (isGone) return;
+    const place = this.#places.get(keyOf(at)) ?? { pod, sandbox: this.#sandbox(at), work: Promise.resolve() };
+    place.pod = pod;
+    this.#places.set(keyOf(at), place);
+    this.#look(place);
   }
 
-  async #start(pod: Stored<Pod>, host: string, { data = {} }: ConfigMap): Promise<void> {
-    const etcd = this.#etcdOf(pod);
-    etcd.start({
-      host,
-      ...argumentsOf(pod),
-      initialCluster: data[ticketKeys.initialCluster] ?? '',
-      state: data[ticketKeys.state] === 'new' ? 'new' : 'existing',
-      token: data[ticketKeys.token] ?? '',
-      disk: new FakeDisk(),
-    });
-    await serveMember(etcd, host);
+  #sandbox({ name }: At): Sandbox {
+    return { name, ip: addressOf(this.#addresses++), hasRun: false, started: 0, state: undefined, last: undefined };
   }
 
-  #etcdOf({ metadata }: Stored<Pod>): FakeEtcd {
-    const cluster = metadata.labels?.[labels.cluster] ?? '';
-    const etcd = this.#etcds.get(cluster) ?? new FakeEtcd();
-    this.#etcds.set(cluster, etcd);
-    return etcd;
+  #look(place: Place): void {
+    place.work = place.work.then(() => this.#sync(place).catch(passing));
+  }
+
+  async #sync(place: Place): Promise<void> {
+    const { pod, sandbox } = place;
+    const at = placeOf(pod);
+    const disk = this.#disks.get(keyOf(at));
+    if (this.#places.get(keyOf(at)) !== place || disk === undefined) return;
+    if (pod.metadata.deletionTimestamp !== undefined) {
+      this.#members.stop(at.namespace, sandbox.ip);
+      return this.#api.delete(pods, at, { gracePeriodSeconds: 0, preconditions: { uid: pod.metadata.uid } });
+    }
+    if (pod.spec?.nodeName === undefined) return this.#bind(place);
+    if (isDue(place)) await this.#start(place, disk);
+    return this.#report(place);
+  }
+
+  async #bind(place: Place): Promise<void> {
+    if (place.node !== undefined) return;
+    const { namespace, name } = placeOf(place.pod);
+    const next = this.#nextNodes.get(namespace) ?? this.#nextNodes.size;
+    this.#nextNodes.set(namespace, next + 1);
+    place.node = this.#nodes[next % this.#nodes.length] ?? '';
+    const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name }, target: { kind: 'Node', name: place.node } };
+    await this.#api.raw('POST', `${pathOf(pods, { namespace, name })}/binding`, { body });
+  }
+
+  async #start(place: Place, disk: FakeDisk): Promise<void> {
+    const { pod, sandbox } = place;
+    const { namespace, name } = placeOf(pod);
+    place.tried = { metadata: metadataOf(pod), at: performance.now() };
+    const ticket = this.#tickets.get(keyOf({ namespace, name: ticketName(name) }));
+    if (ticket === undefined) {
+      const message = `configmap "${ticketName(name)}" not found`;
+      sandbox.state = { waiting: { reason: 'CreateContainerConfigError', message } };
+      return;
+    }
+    sandbox.started += 1;
+    const options = { host: sandbox.ip, disk, ...argumentsOf(pod), ...variablesOf(ticket) };
+    const message = await this.#members.start(namespace, options);
+    if (message === undefined) sandbox.state = { running: {} };
+    else backOff(sandbox, { message });
+  }
+
+  /** After a write, and after a conflict, the watch brings the next version. */
+  async #report(place: Place): Promise<void> {
+    const { pod, sandbox } = place;
+    if (pod.metadata.resourceVersion === place.outdated) return;
+    const status = statusOf(pod, sandbox, sandbox.state?.running !== undefined);
+    if (told(status) === told(pod.status)) return;
+    place.outdated = pod.metadata.resourceVersion;
+    const { managedFields: _, ...metadata } = pod.metadata;
+    const body = { ...pod, metadata, status: { ...pod.status, ...status, podIPs: [{ ip: sandbox.ip }] } };
+    await this.#api.raw('PUT', `${pathOf(pods, placeOf(pod))}/status`, { body });
   }
 }
 
-/** Bound by Kubernetes itself; it is nowhere. */
-function volumeFor({ metadata: { namespace, name, uid }, spec }: Stored<Claim>): Volume {
-  return {
-    metadata: { name: `fleet-${uid}` },
-    spec: {
-      capacity: spec?.resources?.requests ?? {},
-      accessModes: spec?.accessModes ?? [],
-      claimRef: {
-        apiVersion: claims.apiVersion,
-        kind: claims.kind,
-        name,
-        uid,
-        ...(namespace === undefined ? {} : { namespace }),
-      },
-      storageClassName,
-      hostPath: { path: '/nowhere' },
-    },
-  };
+const metadataOf = ({ metadata }: Stored<Pod>): string => JSON.stringify([metadata.labels, metadata.annotations]);
+
+const isLongAgo = ({ tried }: Place): boolean => performance.now() - (tried?.at ?? -Infinity) >= tryAgainMs;
+
+function isDue(place: Place): boolean {
+  if (place.isBroken === true || place.sandbox.state?.running !== undefined) return false;
+  return isLongAgo(place) || (place.sandbox.started === 0 && place.tried?.metadata !== metadataOf(place.pod));
 }
 
-function argumentsOf(pod: Pod) {
-  const { args = [], image = '' } = pod.spec?.containers[0] ?? {};
-  const value = (flag: string) => args.find((arg) => arg.startsWith(`--${flag}=`))?.slice(flag.length + 3) ?? '';
-  const version = /:v([^@]+)/.exec(image)?.[1] ?? '';
-  return { name: value('name'), peerURL: value('initial-advertise-peer-urls'), version };
-}
-
-const placeOf = ({ metadata: { namespace, name } }: Stored<Pod>) => ({ namespace, name });
-
-/** There already, or changed since: the watch tells of what it is now. */
-function passing(error: unknown): void {
-  if (!(error instanceof ApiError && (error.status === 409 || error.status === 404))) throw error;
-}
+/** What a status says to whoever reads it. */
+const told = (status: Pod['status']): string =>
+  JSON.stringify([
+    status?.podIP,
+    (status?.conditions ?? []).map(({ type, status: is }) => `${type}=${is}`).sort(),
+    (status?.containerStatuses ?? []).map(({ ready, state }) => [ready, state?.waiting?.reason]),
+  ]);

@@ -1,4 +1,4 @@
-// Addresses, nodes and names of a fleet. Constants only.
+// Addresses, nodes and names of a fleet. Pure.
 
 /** In the run's own network namespace and outside of all that is used in it. */
 export const range = '10.250.0.0/16';
@@ -8,4 +8,23 @@ export const addressOf = (n: number): string => `10.250.${1 + Math.floor(n / 250
 
 export const storageClassName = 'fleet';
 export const schedulerName = 'fleet';
-export const nodeNames = ['fleet-node1', 'fleet-node2', 'fleet-node3'] as const;
+
+/** Each cluster has this name, and a namespace of its own, as the etcd of a hosted control plane has. */
+export const clusterName = 'etcd';
+export const size = 3;
+
+/** Where the process inside the local cluster leaves its figures, in the folder of the run. */
+export const figuresFile = 'fleet.json';
+
+export const numbered = (prefix: string, count: number): string[] =>
+  Array.from({ length: count }, (_, n) => `${prefix}${n + 1}`);
+
+/** A hundred Pods on each node, and room for a replacement beside the three members. */
+export const nodesFor = (clusters: number): string[] =>
+  numbered('fleet-node', Math.max(size + 1, Math.ceil((clusters * size) / 100)));
+
+/** So many, or all, at even distances and with the last one: the operator can work in the order of names. */
+export function sampleOf<T>(all: readonly T[], count: number): T[] {
+  const part = (n: number) => Math.floor((n * count) / all.length);
+  return all.filter((_, n) => part(n + 1) > part(n));
+}

@@ -1,120 +1,103 @@
-// A fake member behind etcd's own two listeners: gRPC for clients, plain HTTP for metrics. It answers what is asked of a member that stays
-// what it is; no fleet that is measured changes its members.
+// A fake member behind etcd's two listeners: gRPC and /version for clients, and metrics. Node's own HTTP/2 serves gRPC: a server of grpc-js
+// for each of 3,000 members would cost as much as the operator.
 import { once } from 'node:events';
-import { createServer } from 'node:http';
-import { promisify } from 'node:util';
-import { create, toBinary, type DescMessage, type DescMethodUnary, type MessageInitShape } from '@bufbuild/protobuf';
-import {
-  Server,
-  ServerCredentials,
-  status as codes,
-  type MethodDefinition,
-  type sendUnaryData,
-  type ServerUnaryCall,
-} from '@grpc/grpc-js';
+import { createServer as createPages, type Server as Pages } from 'node:http';
+import { createServer as createCalls, type ServerHttp2Stream } from 'node:http2';
+import { createServer, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { status as codes } from '@grpc/grpc-js';
+import { EtcdError } from '../../../src/errors.ts';
 import { clientPort, metricsPort } from '../../../src/etcd/arguments.ts';
-import type { Etcd, Header } from '../../../src/etcd/etcd.ts';
-import { Cluster, KV, Maintenance, type ResponseHeaderSchema } from '../../../src/etcd/gen/rpc_pb.ts';
+import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
+import { calls, metricsPage } from './member-calls.ts';
 
-/** Serves what this etcd says of the member at this address; resolves to how that is ended. */
-export async function serveMember(etcd: Etcd, host: string): Promise<() => void> {
-  const grpc = new Server();
-  for (const { name, definition, answer } of methods(etcd, host)) {
-    grpc.addService(Object.fromEntries([[name, definition]]), Object.fromEntries([[name, answering(answer)]]));
-  }
-  await promisify(grpc.bindAsync.bind(grpc))(`${host}:${clientPort}`, ServerCredentials.createInsecure());
-  const metrics = createServer((_, response) => {
-    activePeersPage(etcd, host).then(
+export interface Served {
+  readonly etcd: Etcd;
+  readonly host: string;
+  readonly memberID: bigint;
+  /** A client has asked for a change of the cluster. */
+  readonly onChange: () => void;
+}
+
+/** Serves what this etcd says of the member at this address. Resolves to what ends that, as the end of a process does. */
+export async function serveMember(served: Served): Promise<() => void> {
+  const at = { host: served.host, serverName: served.host };
+  const grpc = createCalls().on('stream', (stream, { ':path': path = '' }) => {
+    const chunks: Buffer[] = [];
+    stream.on('error', () => undefined).on('data', (chunk: Buffer) => chunks.push(chunk));
+    stream.on('end', () => void answer(served, stream, path, Buffer.concat(chunks).subarray(prefixBytes)));
+  });
+  const pages = pagesOf(served, at);
+  const sockets = new Set<Socket>();
+  const listener = () =>
+    createServer({ noDelay: true }, (socket) => {
+      sockets.add(socket.on('error', () => undefined).on('close', () => sockets.delete(socket)));
+    });
+  const clients = listener().on('connection', (socket) =>
+    socket.once('data', (first: Buffer) => {
+      socket.pause().unshift(first);
+      if (first.toString('latin1', 0, 3) === 'PRI') grpc.emit('connection', socket);
+      else pages.emit('connection', socket.resume());
+    }),
+  );
+  const metrics = listener().on('connection', (socket) => pages.emit('connection', socket));
+  const listening = [clients.listen(clientPort, at.host), metrics.listen(metricsPort, at.host)];
+  await Promise.all(listening.map((server) => once(server, 'listening')));
+  return () => {
+    for (const server of listening) server.close();
+    for (const socket of sockets) socket.destroy();
+  };
+}
+
+function pagesOf({ etcd, memberID }: Served, at: Endpoint): Pages {
+  const version = async () => {
+    const { clusterVersion } = await etcd.metrics(at);
+    return JSON.stringify({ etcdcluster: clusterVersion === undefined ? 'not_decided' : `${clusterVersion}.0` });
+  };
+  return createPages(({ url }, response) => {
+    (url === '/version' ? version() : metricsPage(etcd, at, memberID)).then(
       (page) => response.end(page),
       (error: unknown) => response.writeHead(500).end(String(error)),
     );
   });
-  await once(metrics.listen(metricsPort, host), 'listening');
-  return () => {
-    grpc.forceShutdown();
-    metrics.close();
-  };
 }
 
-function methods(etcd: Etcd, host: string): readonly Method[] {
-  const at = { host, serverName: host };
-  const header = async () => headerOf((await etcd.status(at)).header);
-  return [
-    method(KV.method.range, async () => ({ header: await header() })),
-    method(Cluster.method.memberList, async () => {
-      const members = await etcd.members(at);
-      return {
-        header: await header(),
-        members: members.map(({ id, ...others }) => ({
-          ...others,
-          ID: id,
-          peerURLs: [...others.peerURLs],
-          clientURLs: [...others.clientURLs],
-        })),
-      };
-    }),
-    method(Maintenance.method.status, async () => {
-      const { header, alarms: _, ...others } = await etcd.status(at);
-      return { ...others, header: headerOf(header), raftTerm: header.raftTerm };
-    }),
-  ];
-}
+/** Before each message of gRPC: whether it is compressed, and its length. */
+const prefixBytes = 5;
+const head = { ':status': 200, 'content-type': 'application/grpc' };
+const askAgainMs = 100;
 
-const headerOf = ({
-  clusterID,
-  memberID,
-  revision,
-  raftTerm,
-}: Header): MessageInitShape<typeof ResponseHeaderSchema> => ({
-  clusterId: clusterID,
-  memberId: memberID,
-  revision,
-  raftTerm,
-});
-
-interface Method {
-  readonly name: string;
-  readonly definition: MethodDefinition<Buffer, Buffer>;
-  readonly answer: () => Promise<Buffer>;
-}
-
-/** The request is not read: none of them says anything that matters here. */
-function method<I extends DescMessage, O extends DescMessage>(
-  { name, parent, output }: DescMethodUnary<I, O>,
-  answer: () => Promise<MessageInitShape<O>>,
-): Method {
-  const same = (bytes: Buffer): Buffer => bytes;
-  return {
-    name,
-    definition: {
-      path: `/${parent.typeName}/${name}`,
-      requestStream: false,
-      responseStream: false,
-      requestSerialize: same,
-      requestDeserialize: same,
-      responseSerialize: same,
-      responseDeserialize: same,
-    },
-    answer: async () => Buffer.from(toBinary(output, create(output, await answer()))),
-  };
-}
-
-/** A member that does not serve yet: the connection stands, the call fails. */
-function answering(answer: () => Promise<Buffer>) {
-  return async (_: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffer>): Promise<void> => {
+/** A member that does not serve clients yet keeps their calls waiting, as etcd does. */
+async function answer(served: Served, stream: ServerHttp2Stream, path: string, request: Buffer): Promise<void> {
+  const { etcd, host, onChange } = served;
+  const call = calls.get(path);
+  if (call === undefined) throw new Error(`the members of the fleet cannot answer ${path}`);
+  if (call.isChange) onChange();
+  while (isOpen(stream)) {
     try {
-      done(null, await answer());
+      return send(stream, await call.answer(etcd, { host, serverName: host }, request));
     } catch (error) {
-      done({ code: codes.UNAVAILABLE, details: String(error) });
+      if (!(error instanceof EtcdError)) throw error;
+      if (error.code !== 'DeadlineExceeded') return refuse(stream, error);
+      await sleep(askAgainMs);
     }
-  };
+  }
 }
 
-async function activePeersPage(etcd: Etcd, host: string): Promise<string> {
-  const at = { host, serverName: host };
-  const local = (await etcd.status(at)).header.memberID;
-  const { active } = await etcd.metrics(at);
-  const line = (peer: bigint) =>
-    `etcd_network_active_peers{Local="${local.toString(16)}",Remote="${peer.toString(16)}"} 1\n`;
-  return active.map(line).join('');
+const isOpen = ({ closed, destroyed }: ServerHttp2Stream): boolean => !closed && !destroyed;
+
+function send(stream: ServerHttp2Stream, message: Uint8Array): void {
+  const prefix = Buffer.alloc(prefixBytes);
+  prefix.writeUInt32BE(message.length, 1);
+  stream.respond(head, { waitForTrailers: true });
+  stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': codes.OK }));
+  stream.end(Buffer.concat([prefix, message]));
+}
+
+/** Clients tell the refusals of etcd apart by their words. */
+function refuse(stream: ServerHttp2Stream, { message }: EtcdError): void {
+  stream.respond(
+    { ...head, 'grpc-status': codes.UNAVAILABLE, 'grpc-message': encodeURI(message) },
+    { endStream: true },
+  );
 }

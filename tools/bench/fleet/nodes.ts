@@ -3,19 +3,16 @@ import { setInterval as every } from 'node:timers/promises';
 import type { Lease, Node } from '../../../src/kube/objects.ts';
 import { pathOf, type Api } from '../../../test/support/e2e/api.ts';
 import { leases, nodes } from '../../../test/support/e2e/kinds.ts';
-import { nodeNames } from './layout.ts';
 
 const renewMs = 5_000;
 
-export const nodeOf = (n: number): string => nodeNames[n % nodeNames.length] ?? '';
-
-export async function makeNodes(api: Api): Promise<void> {
+export async function makeNodes(api: Api, nodeNames: readonly string[]): Promise<void> {
   await Promise.all(nodeNames.map((name) => makeNode(api, name)));
 }
 
 /** As kubelets do, or Kubernetes would take the nodes for lost. */
-export async function keepNodes(api: Api, signal: AbortSignal): Promise<void> {
-  for await (const _ of every(renewMs, undefined, { signal })) {
+export async function keepNodes(api: Api, nodeNames: readonly string[]): Promise<void> {
+  for await (const _ of every(renewMs)) {
     await Promise.all(nodeNames.map((name) => renew(api, name)));
   }
 }

@@ -1,94 +1,106 @@
-// The members of a fleet: as the operator's own client, and whoever reads a Pod, see them.
+// The members of a fleet, as the operator's own client sees them, and how the benchmark counts.
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { createEtcd } from '../../../../src/etcd/client.ts';
-import { podFacts } from '../../../../src/controllers/cluster/observed/pod.ts';
-import { inQuorumGate } from '../../../../src/crd/labels.ts';
-import { FakeEtcd } from '../../../support/fake-etcd.ts';
+import { createMetrics } from '../../../../src/process/metrics.ts';
+import { addressOf, numbered, sampleOf } from '../../../../tools/bench/fleet/layout.ts';
+import { Members } from '../../../../tools/bench/fleet/members.ts';
+import { checkShares, requestsIn, shareOf } from '../../../../tools/bench/fleet/replicas.ts';
+import { cpuSeconds, growthOf, inWords } from '../../../../tools/bench/fleet/usage.ts';
 import { FakeDisk } from '../../../support/fake-raft.ts';
-import { addressOf } from '../../../../tools/bench/fleet/layout.ts';
-import { serveMember } from '../../../../tools/bench/fleet/member-server.ts';
-import { podStatus, saysTheSame } from '../../../../tools/bench/fleet/pod-status.ts';
 
 const etcd = createEtcd();
 afterAll(() => etcd.close());
 
 const byte = () => 1 + Math.floor(Math.random() * 254);
+const endpoint = (host: string) => ({ host, serverName: host });
+const peerURLOf = (host: string) => `http://${host}:2380`;
 
-/** Not of another test that runs side by side. */
-const network = `127.${byte()}.${byte()}`;
-
-describe('a served member', () => {
-  const fake = new FakeEtcd();
-  const hosts = [1, 2, 3].map((n) => `${network}.${n}`);
-  const initialCluster = hosts.map((host) => `${host}=http://${host}:2380`).join();
-  const ended: (() => void)[] = [];
-  afterAll(() => ended.forEach((end) => end()));
-
-  test('answers the operator’s client as the fake does', async () => {
-    for (const host of hosts) {
-      const peerURL = `http://${host}:2380`;
-      fake.start({
-        host,
-        name: host,
-        peerURL,
-        initialCluster,
-        state: 'new',
-        token: 't',
-        disk: new FakeDisk(),
-        version: '3.6.16',
-      });
-      ended.push(await serveMember(fake, host));
-    }
-    const [host = ''] = hosts;
-    const at = { host, serverName: host };
-    await expect(etcd.status(at)).rejects.toMatchObject({ code: 'Unavailable' });
-    fake.tick(3);
-    expect(await etcd.status(at)).toEqual(await fake.status(at));
-    expect(await etcd.members(at)).toEqual(await fake.members(at));
-    const { active } = await etcd.metrics(at);
-    expect(active).toEqual((await fake.metrics(at)).active);
-    expect(active).toHaveLength(2);
-  });
-});
-
-describe('the Pod of a fake member', () => {
-  const pod = {
-    metadata: { name: 'shop-aaaaa', uid: 'a' },
-    spec: { containers: [{ name: 'etcd', image: 'etcd:v3.6.16' }] },
+/** Three members that have just started, at addresses of no other test that runs side by side. */
+async function started() {
+  const network = `127.${byte()}.${byte()}`;
+  const [first, second, third, fourth] = [`${network}.1`, `${network}.2`, `${network}.3`, `${network}.4`];
+  const members = new Members();
+  const start = (host: string, all: readonly string[], state: 'new' | 'existing') => {
+    const initialCluster = all.map((each) => `${each}=${peerURLOf(each)}`).join();
+    const fixed = { token: 't', disk: new FakeDisk(), version: '3.6.16' };
+    return members.start('shop', { host, name: host, peerURL: peerURLOf(host), initialCluster, state, ...fixed });
   };
+  for (const host of [first, second, third]) await start(host, [first, second, third], 'new');
+  return {
+    members,
+    fake: members.of('shop'),
+    at: endpoint(first),
+    hosts: { third, fourth },
+    join: () => start(fourth, [first, second, third, fourth], 'existing'),
+    tick: (seconds: number) => Array.from({ length: seconds }, () => members.tick()).flat(),
+    [Symbol.dispose]: () => [first, second, third, fourth].forEach((host) => members.stop('shop', host)),
+  };
+}
 
-  test('is held without its ticket, and runs with it', () => {
-    const held = podStatus(pod, '10.0.0.1', false);
-    expect(podFacts({ ...pod, status: held })).toMatchObject({
-      ip: '10.0.0.1',
-      ready: false,
-      container: { state: 'awaitsTicket' },
-    });
-    const runs = podStatus({ ...pod, status: held }, '10.0.0.1', true);
-    expect(podFacts({ ...pod, status: runs })).toMatchObject({
-      containersReady: true,
-      ready: false,
-      container: { state: 'running' },
-    });
-    expect([saysTheSame(held, runs), saysTheSame(runs, structuredClone(runs)), saysTheSame(undefined, held)]).toEqual([
-      false,
-      true,
-      false,
-    ]);
+describe('a member of a fleet', () => {
+  test('keeps a call waiting until it serves, and then answers as the fake does', async () => {
+    using cluster = await started();
+    const { at, fake } = cluster;
+    await expect(etcd.status(at, 200)).rejects.toMatchObject({ code: 'DeadlineExceeded' });
+    expect(await etcd.whySilent(at)).toBe('NoLeader');
+    const waiting = etcd.status(at);
+    cluster.tick(3);
+    expect(await waiting).toEqual(await fake.status(at));
+    expect(await etcd.members(at)).toEqual(await fake.members(at));
+    expect(await etcd.hashKV(at, 0n)).toEqual(await fake.hashKV(at, 0n));
+    expect(await etcd.progress(at)).toEqual(await fake.progress(at));
+    const { active } = await fake.metrics(at);
+    expect(active).toHaveLength(2);
+    const { memberID } = (await waiting).header;
+    expect(await etcd.metrics({ ...at, memberID })).toMatchObject({ active, clusterVersion: '3.6' });
   });
 
-  test('is Ready once the operator has let clients in, and keeps that word', () => {
-    const gate = { type: inQuorumGate, status: 'True' };
-    const before = { ...podStatus(pod, '10.0.0.1', true), conditions: [gate] };
-    expect(podFacts({ ...pod, status: podStatus({ ...pod, status: before }, '10.0.0.1', true) })).toMatchObject({
-      ready: true,
-      inQuorum: true,
-    });
+  test('is replaced after a long rest, with the refusals of etcd', async () => {
+    using cluster = await started();
+    const { at, hosts, members } = cluster;
+    cluster.tick(60);
+    const { member } = await etcd.addLearner(at, peerURLOf(hosts.fourth));
+    await expect(etcd.promote(at, member.id)).rejects.toMatchObject({ code: 'LearnerNotReady' });
+    await cluster.join();
+    cluster.tick(60);
+    expect(await etcd.promote(at, member.id)).toHaveLength(4);
+    cluster.tick(60);
+    await etcd.removeMember(at, (await etcd.status(endpoint(hosts.third))).header.memberID);
+    expect(cluster.tick(2)).toEqual([hosts.third]);
+    etcd.forget(hosts.third);
+    await expect(etcd.status(endpoint(hosts.third))).rejects.toMatchObject({ code: 'ConnectionRefused' });
+    expect(members.violations()).toEqual([]);
   });
 
   test('has an address of its own', () => {
-    const all = Array.from({ length: 1000 }, (_, n) => addressOf(n));
-    expect(new Set(all).size).toBe(1000);
+    const all = Array.from({ length: 30_000 }, (_, n) => addressOf(n));
+    expect(new Set(all).size).toBe(all.length);
     expect(all.every((address) => address.split('.').every((part) => Number(part) <= 254))).toBe(true);
+  });
+});
+
+describe('the figures of a fleet', () => {
+  test('come from clusters at even distances, or from all of a small fleet', () => {
+    expect(sampleOf(numbered('', 300), 3)).toEqual(['100', '200', '300']);
+    expect(sampleOf(numbered('', 2), 12)).toEqual(['1', '2']);
+  });
+
+  test('read the metrics that the operator has', async () => {
+    const metrics = createMetrics();
+    const requests = async () => requestsIn(new Map([['a', await metrics.registry.metrics()]]));
+    metrics.kubeRequest('get', 'Lease', 0.1, '200');
+    const before = await requests();
+    for (const kind of ['Pod', 'Service', 'Service']) metrics.kubeRequest('create', kind, 0.1, '201');
+    expect(inWords(growthOf(before, await requests()), 2)).toBe('create Service 201 1.0, create Pod 201 0.5');
+    const plan = { kind: 'Settled', reason: 'Settled', message: '', sinceTime: '2026-01-01T00:00:00Z' } as const;
+    metrics.cluster('shop/etcd', { observedGeneration: 1, plan });
+    const page = await metrics.registry.metrics();
+    expect(shareOf(page)).toEqual(['shop']);
+    expect(() => checkShares(new Map([['a', page]]), ['shop', 'bank'])).toThrow('no replica works on 1 of 2');
+  });
+
+  (process.platform === 'linux' ? test : test.skip)('count the CPU of the simulation apart', () => {
+    const { user, system } = process.cpuUsage();
+    expect(cpuSeconds().get('simulation')).toBeGreaterThan((user + system) / 1e6 - 0.1);
   });
 });

@@ -38,17 +38,11 @@ describe('the figures', () => {
   ]);
 
   test.each([
-    [
-      'the median, the best, the worst, and the ratio',
-      '| from nothing | 2 | **8.0** (7.0 to 9.0) | **6.0** (6.0 to 6.0) | 1.33 |',
-    ],
-    [
-      'no ratio for what only the operator did',
-      '| under writes | 1 | **1.0** (1.0 to 1.0) |  |  | **90** (90 to 90) |',
-    ],
+    ['the median, the best, the worst, and the ratio', '| from nothing | 2 | **8.0** (7.0 to 9.0) | **6.0** | 1.33 |'],
+    ['no ratio for what only the operator did', '| under writes | 1 | **1.0** |  |  | **90** |'],
     ['the costs of each replica', '| one cluster, leader | **84** (80 to 90) | 0.5 | 30 |'],
     ['a target beside its figure', '| recorder, MB | **110.0** (100.0 to 120.0) | at most 160 |'],
-    ['the memory of the agent', '| agent of a snapshot, at its peak | **140** (140 to 140) |'],
+    ['the memory of the agent', '| agent of a snapshot, at its peak | **140** |'],
   ])('have %s', (_, row) => {
     expect(text).toContain(row);
   });
@@ -99,6 +93,11 @@ describe('npm run bench', () => {
       names: ['standby'],
       minutes: 1,
     });
+  });
+
+  test('takes the size of a fleet, and refuses what is no number', () => {
+    expect(parseBenchArguments(['--clusters', '1000', '--replicas=3'])).toMatchObject({ clusters: 1000, replicas: 3 });
+    expect(() => parseBenchArguments(['--clusters', '1,000'])).toThrow('--clusters needs a number from 1, not "1,000"');
   });
 
   test('runs the benchmark that measures what a word names', () => {

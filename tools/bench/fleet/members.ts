@@ -1,0 +1,74 @@
+// The etcd processes of a fleet: a fake etcd for each namespace, with the listeners of its members.
+import type { StartOptions } from '../../../test/support/fake-etcd-start.ts';
+import { FakeEtcd } from '../../../test/support/fake-etcd.ts';
+import { serveMember } from './member-server.ts';
+
+/** After so many seconds without a start, an end or a change, time changes nothing in a fake etcd. So a fleet at rest costs no ticks. */
+const restlessTicks = 15;
+
+export class Members {
+  readonly #etcds = new Map<string, FakeEtcd>();
+  /** The ticks that are left. */
+  readonly #restless = new Map<FakeEtcd, number>();
+  /** By address: closes the listeners. */
+  readonly #listeners = new Map<string, () => void>();
+
+  of(namespace: string): FakeEtcd {
+    const etcd = this.#etcds.get(namespace) ?? new FakeEtcd();
+    this.#etcds.set(namespace, etcd);
+    return etcd;
+  }
+
+  /** A second of etcd. Returns the addresses of members that have learned of their removal, and have ended. */
+  tick(): string[] {
+    const ended: string[] = [];
+    for (const [etcd, ticks] of this.#restless) {
+      etcd.tick();
+      if (ticks > 1) this.#restless.set(etcd, ticks - 1);
+      else this.#restless.delete(etcd);
+      ended.push(...[...etcd.exits.keys()].filter((host) => this.#close(host)));
+    }
+    return ended;
+  }
+
+  /** Resolves to the last words of a process that ends at once. */
+  async start(namespace: string, options: StartOptions): Promise<string | undefined> {
+    const { host, disk } = options;
+    const etcd = this.#stirred(namespace);
+    const started = etcd.start(options);
+    if (started !== 'running') return started.exit;
+    const onChange = () => void this.#stirred(namespace);
+    this.#listeners.set(host, await serveMember({ etcd, host, memberID: disk.identity?.memberID ?? 0n, onChange }));
+    return undefined;
+  }
+
+  stop(namespace: string, host: string): void {
+    this.#stirred(namespace).stop(host);
+    this.#close(host);
+  }
+
+  cutOff(namespace: string, host: string): void {
+    this.#stirred(namespace).cutOff(host);
+  }
+
+  reconnect(namespace: string, host: string): void {
+    this.#stirred(namespace).reconnect(host);
+  }
+
+  /** What no operator is allowed to do, and this one has done. */
+  violations(): string[] {
+    return [...this.#etcds].flatMap(([namespace, etcd]) => etcd.violations.map((words) => `${namespace}: ${words}`));
+  }
+
+  #stirred(namespace: string): FakeEtcd {
+    const etcd = this.of(namespace);
+    this.#restless.set(etcd, restlessTicks);
+    return etcd;
+  }
+
+  /** False: nothing listened there. */
+  #close(host: string): boolean {
+    this.#listeners.get(host)?.();
+    return this.#listeners.delete(host);
+  }
+}

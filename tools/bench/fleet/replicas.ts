@@ -1,0 +1,83 @@
+// The replicas of the operator: how many run, and what their metrics say.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Api } from '../../../test/support/e2e/api.ts';
+import { pods } from '../../../test/support/e2e/kinds.ts';
+import { operatorNamespace } from '../../../test/support/e2e/operator.ts';
+import { until } from '../../../test/support/e2e/wait.ts';
+import { replicasIn, total, type PagesByReplica } from '../idle.ts';
+import type { Fleet } from './fleet.ts';
+
+const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
+
+const podsOf = (api: Api) =>
+  api.list(pods, { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' });
+
+/** Twice the target, so that a miss is a figure and no crash. */
+export async function allowMemory({ local }: Fleet): Promise<void> {
+  await local.kubectl(['set', 'resources', ...deployment, '--limits=memory=1Gi']);
+}
+
+export async function scaleTo({ api, local }: Fleet, replicas: number): Promise<void> {
+  await local.kubectl(['scale', ...deployment, `--replicas=${replicas}`]);
+  await local.kubectl(['rollout', 'status', ...deployment], { seconds: 300 });
+  await until(`${replicas} replicas`, async () => {
+    const { length } = await podsOf(api);
+    return length === replicas ? { is: true } : { seen: `${length} Pods` };
+  });
+}
+
+export async function pagesOf(api: Api): Promise<PagesByReplica> {
+  const pages = (await podsOf(api)).map(async ({ metadata, status }): Promise<[string, string]> => {
+    const answer = await fetch(`http://${status?.podIP}:8080/metrics`);
+    return [metadata.name, await answer.text()];
+  });
+  return new Map(await Promise.all(pages));
+}
+
+/** The namespaces of the clusters that a replica works on. */
+export const shareOf = (page: string): string[] =>
+  [...page.matchAll(/^etcd_operator_cluster_status\{.*\bnamespace="([^"]+)"/gm)].map(([, namespace = '']) => namespace);
+
+/** Throws if the replicas have left a cluster out: their figures would be too good. */
+export function checkShares(pages: PagesByReplica, namespaces: readonly string[]): void {
+  const carried = new Set([...pages.values()].flatMap(shareOf));
+  const { length } = namespaces.filter((namespace) => !carried.has(namespace));
+  if (length > 0) throw new Error(`no replica works on ${length} of ${namespaces.length} clusters`);
+}
+
+/** As often as Prometheus usually asks. The replica pays for each page. */
+const scrapeSeconds = 30;
+
+/** `alone`: one replica carries all, which is what the targets are for. */
+export async function measureRest({ api, namespaces, note }: Fleet, title: string, alone: boolean): Promise<void> {
+  const from = performance.now();
+  const seen = [await pagesOf(api)];
+  for (let look = 0; look < (alone ? 2 : 1); look++) {
+    await sleep(scrapeSeconds * 1000);
+    seen.push(await pagesOf(api));
+  }
+  const minutes = (performance.now() - from) / 60_000;
+  for (const pages of seen) checkShares(pages, namespaces);
+  const replicas = replicasIn(seen, minutes);
+  const growth = (name: string, metric: string) =>
+    total(seen.at(-1)?.get(name) ?? '', metric) - total(seen[0]?.get(name) ?? '', metric);
+  const last = [...(seen.at(-1) ?? [])];
+  const calls = last.map(([name]) => growth(name, 'etcd_operator_etcd_request_duration_seconds_count') / minutes / 60);
+  const target = (most: number) => (alone ? { most } : {});
+  if (!alone) note({ title: `${title}: clusters`, values: last.map(([, page]) => shareOf(page).length) });
+  note({ title: `${title}: CPU, % of a core`, values: replicas.map((each) => each.cpuPercent), ...target(100) });
+  note({ title: `${title}: memory, MB`, values: replicas.flatMap((each) => each.rssMB), ...target(500) });
+  note({ title: `${title}: API requests a minute`, values: replicas.map((each) => each.requestsPerMinute) });
+  note({ title: `${title}: calls to etcd a second`, values: calls });
+}
+
+/** The requests of all replicas so far, by verb, kind and answer. */
+export function requestsIn(pages: PagesByReplica): Map<string, number> {
+  const series = /^etcd_operator_kube_request_duration_seconds_count\{verb="(.*?)",kind="(.*?)",code="(.*?)"\} (\S+)/gm;
+  const requests = new Map<string, number>();
+  for (const [, verb, kind, code, count] of [...pages.values()].join('\n').matchAll(series)) {
+    const what = `${verb} ${kind} ${code}`;
+    requests.set(what, (requests.get(what) ?? 0) + Number(count));
+  }
+  return requests;
+}
