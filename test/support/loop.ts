@@ -262,7 +262,7 @@ export function guardedKube(kube: () => Kube, around: Around): Kube {
   };
 }
 
-function guardedEtcd(etcd: () => Etcd, around: Around): Etcd {
+export function guardedEtcd(etcd: () => Etcd, around: Around): Etcd {
   return {
     status: (to, milliseconds) => etcd().status(to, milliseconds),
     members: (to, milliseconds) => etcd().members(to, milliseconds),

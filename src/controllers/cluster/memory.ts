@@ -1,13 +1,16 @@
 // What the operator remembers between passes: it saves requests and shows changes. Losing it only delays decisions: timers begin again.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { PasswordRefused } from '../../errors.ts';
+import type { Asked } from '../../etcd/endpoint.ts';
 import { recentRefusals, refusalsAfter, type Outcome } from './aside.ts';
 import { lagOf, leaderOf } from './assess/members.ts';
 import { noteOf, observationsIn, runningTimers } from './assess/running-timers.ts';
+import { numbersEveryMs } from './assess/space.ts';
 import { isOfKind } from './assess/timers.ts';
 import { snapshotsSeen } from './assess/upgrade-path.ts';
 import type { KubeReads } from './observe/kube.ts';
 import type { Observation, Remembered } from './observe/observe.ts';
+import type { Pulse } from './observe/pulse.ts';
 import { withRefusal, type RefusedPassword } from './observed/auth.ts';
 import type { RefusedStep } from './observed/grants.ts';
 import type { EarlierObservation, Observed, Timers } from './observed/observed.ts';
@@ -21,8 +24,11 @@ interface Entry {
   /** When an observation last read all objects. */
   readAt?: number;
   observed?: Observed;
-  /** The addresses of the members that the last observation has asked. */
-  asked?: readonly string[];
+  /** The members that the last observation has asked. */
+  asked?: readonly Asked[];
+  /** Until then, a pulse stands in for an observation. */
+  restsUntil?: number | undefined;
+  pulses?: number;
   /** An object has changed since the last observation began, so what that observation has read is possibly old. */
   changed: boolean;
   /** For the running observation. */
@@ -86,12 +92,31 @@ export class Memory {
     for (const [key, earlier] of observationsIn(note, now)) this.#entry(key).earlier = earlier;
   }
 
+  /** Undefined: the cluster does not rest, so a whole pass is due. A pulse counts as an observation that sees no timer. */
+  pulse(key: string, now: number): Pulse | undefined {
+    const entry = this.#entries.get(key);
+    if (entry === undefined || this.#readsOf(entry, now) === undefined) return undefined;
+    const { observed, earlier, asked = [], restsUntil = 0, pulses = 0 } = entry;
+    if (observed === undefined || earlier === undefined || now < earlier.now || now >= restsUntil) return undefined;
+    Object.assign(entry, { pulses: pulses + 1, earlier: { ...earlier, now } });
+    return { observed, asked, turn: pulses };
+  }
+
+  rests(key: string, until: number | undefined): void {
+    this.#entry(key).restsUntil = until;
+  }
+
+  #readsOf(entry: Entry, now: number): KubeReads | undefined {
+    return this.#watchesAlive() && !isOld(entry, now) ? entry.reads : undefined;
+  }
+
   recall(key: string, now: number): Remembered {
     const entry = this.#entry(key);
     const { earlier, refusal, observed: last } = entry;
-    const reads = this.#watchesAlive() && !isOld(entry, now) ? entry.reads : undefined;
+    const reads = this.#readsOf(entry, now);
     if (reads === undefined) entry.readAt = now;
     entry.changed = false;
+    entry.restsUntil = undefined;
     entry.outdated = new AbortController();
     // If the clock was set back by an hour, every timer would need an hour more.
     const isFresh = earlier !== undefined && now - earlier.now < longestMs && earlier.now - now < setBackMs;
@@ -130,7 +155,7 @@ export class Memory {
     entry.observed = observed;
     entry.reads = undefined;
     entry.earlier = earlierObservation(observed);
-    return before.filter((address) => !asked.includes(address));
+    return hostsOf(before).filter((address) => !hostsOf(asked).includes(address));
   }
 
   /** False if the change is only the operator's own write of the status. */
@@ -157,7 +182,7 @@ export class Memory {
   forget(key: string): readonly string[] {
     const before = this.#entries.get(key)?.asked ?? [];
     this.#entries.delete(key);
-    return before;
+    return hostsOf(before);
   }
 
   /** A watch had a gap, so any object has possibly changed. */
@@ -250,6 +275,8 @@ export class Memory {
   }
 }
 
+const hostsOf = (asked: readonly Asked[]): readonly string[] => asked.map(({ host }) => host);
+
 /** After this time a transfer of leadership has a new chance. */
 const movesCountMs = 600_000;
 
@@ -288,7 +315,6 @@ const longestMs = 60_000;
 
 /** Time synchronization sets clocks back by less. */
 const setBackMs = 1_000;
-const numbersEveryMs = 60_000;
 
 function earlierObservation(o: Observed): EarlierObservation {
   const learners: Record<string, number> = {};

@@ -5,21 +5,23 @@ import { etcdClusters } from '../../crd/kinds.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import { disposition, EtcdError, isRefusal, KubeError, PasswordRefused } from '../../errors.ts';
 import type { Told } from '../../kube/events.ts';
-import { oncePerObject } from '../../values/memo.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds } from '../../values/time.ts';
 import { observeAgainMs } from '../passes.ts';
 import { writeStatus } from '../status.ts';
 import { actAside } from './aside.ts';
 import { clusterName } from './assess/identity.ts';
+import { decide } from './decide.ts';
 import type { Act } from './gates/rule.ts';
 import type { Memory } from './memory.ts';
 import type { Denied } from './observe/kube.ts';
 import { observeCluster, type Observation, type Remembered, type Sources } from './observe/observe.ts';
+import { isAsObserved } from './observe/pulse.ts';
 import type { Observed } from './observed/observed.ts';
-import { planAside, planCluster, type Plan } from './plan.ts';
-import { eventsOf, faultPlan, forbidden } from './report/plan.ts';
+import type { Plan } from './plan.ts';
+import { eventsOf, forbidden } from './report/plan.ts';
 import { statusOf } from './report/status.ts';
+import { restsUntil } from './rest.ts';
 import type { Clients } from './steps/definition.ts';
 import { execute, isFinal, type Step, type StepKind } from './steps/step.ts';
 
@@ -46,6 +48,12 @@ export interface Ports {
 
 /** `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcileCluster(ports: Ports, key: string): Promise<void> {
+  const pulse = ports.memory.pulse(key, ports.sources.now());
+  if (pulse !== undefined && (await isAsObserved(ports.sources.etcd, pulse))) return ports.later(key, settledMs);
+  return passOver(ports, key);
+}
+
+async function passOver(ports: Ports, key: string): Promise<void> {
   const observation = await observeToDecide(ports, key);
   if (observation === undefined) return forget(ports, key);
   // The watch that reported the end of a member has also asked for the next pass.
@@ -63,24 +71,13 @@ export async function reconcileCluster(ports: Ports, key: string): Promise<void>
       });
     const asideMs = decided.kind === 'act' ? settledMs : await carryOutAside(ports, key, reported, aside);
     ports.memory.succeeded(key, observation, decided);
+    if (reported === observation) ports.memory.rests(key, restsUntil(observation));
     ports.later(key, Math.min(asideMs, nextPassMs(observation, decided)));
   } catch (error) {
     if (error instanceof PasswordRefused) goOnWithout(ports, key, error);
     else failed(ports, key, decided, error);
   }
 }
-
-/** A rule that throws is a fault of the operator. The pass fails, and the status says so. */
-const decide = oncePerObject(
-  (o: Observed): { readonly decided: Plan; readonly aside?: Act | undefined; readonly bug?: unknown } => {
-    try {
-      const decided = planCluster(o);
-      return { decided, aside: planAside(o, decided) };
-    } catch (bug) {
-      return { decided: faultPlan(bug), bug };
-    }
-  },
-);
 
 /** If the same steps repeat, something else undoes them. The error makes the queue back off: otherwise the two would write without a pause. */
 async function carryOut(

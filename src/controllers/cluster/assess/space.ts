@@ -100,11 +100,11 @@ export function howToGrow({ cluster: { spec } }: Observed, { storageSize, backen
 
 // Sizes in the status change rarely: a status that follows every write would flood all clients that watch it.
 
-const everyMs = 60_000;
+export const numbersEveryMs = 60_000;
 
 /** Keeps the number in the status until it is wrong by 5 %, and a minute has passed. After a defragmentation, the new size counts at once. */
 export function steadySize(o: Observed, before: string | undefined, next: string): string {
-  const isDue = o.now - (o.earlier?.numbersAt ?? 0) >= everyMs;
+  const isDue = o.now - (o.earlier?.numbersAt ?? 0) >= numbersEveryMs;
   const isFreed = before !== undefined && 2 * (wholeQuantity(next) ?? 0) < (wholeQuantity(before) ?? 0);
   return before === undefined || isDue || isFreed ? roughSize(before, next) : before;
 }
@@ -113,5 +113,7 @@ export function steadySize(o: Observed, before: string | undefined, next: string
 export function roughSize(before: string | undefined, next: string): string {
   if (before === undefined) return next;
   const [old = 0, now = 0] = [wholeQuantity(before), wholeQuantity(next)];
-  return Math.abs(now - old) >= 0.05 * old ? next : before;
+  return isRoughly(old, now) ? before : next;
 }
+
+export const isRoughly = (old: number, now: number): boolean => now === old || Math.abs(now - old) < 0.05 * old;

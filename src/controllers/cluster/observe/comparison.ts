@@ -85,7 +85,7 @@ const leads = ({ status }: Voter): boolean => status.leader === status.header.me
 // Finds different data without an alarm, and without cost for clients: each voter keeps a hash of its data at each compaction.
 
 /** The page with the compacted revision is long, and compactions are some minutes apart. */
-const everyMs = 60_000;
+export const compactionEveryMs = 60_000;
 
 /** `last`: from the last observation. */
 export async function compareCompaction(
@@ -94,7 +94,7 @@ export async function compareCompaction(
   o: Observed,
   last: Compaction | undefined,
 ): Promise<Compaction | undefined> {
-  if (last !== undefined && o.now - last.at < everyMs) return last;
+  if (last !== undefined && o.now - last.at < compactionEveryMs) return last;
   const names = healthyVoters(o).map(({ name }) => name);
   const voters = asked.filter(({ name }) => names.includes(name));
   const [first] = voters;

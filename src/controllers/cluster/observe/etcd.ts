@@ -20,6 +20,7 @@ import {
 } from '../observed/answer.ts';
 import { nameOfPassword, passwordVersion, valueIn, type AuthFacts } from '../observed/auth.ts';
 import type { Observed } from '../observed/observed.ts';
+import { secretKeptMs } from './login.ts';
 import type { Remembered, Sources } from './observe.ts';
 
 export interface EtcdReads {
@@ -228,12 +229,9 @@ function memberInWords({ id, name, isLearner }: ListedMember): string {
 
 // Reads the users of etcd, and which version of their passwords Secrets have. The passwords themselves stay here.
 
-/** The operator does not watch Secrets, and etcd writes each question to its log. So it asks rarely while nothing changes. */
-const keptMs = 30_000;
-
 type SoFar = Pick<Observed, 'cluster' | 'members' | 'authNotes'>;
 
-/** Undefined if etcd does not answer. */
+/** Undefined if etcd does not answer. etcd writes each question to its log, so the operator asks rarely while nothing changes. */
 export async function observeAuth(
   sources: Sources,
   asked: readonly Asked[],
@@ -244,7 +242,7 @@ export async function observeAuth(
   if (via === undefined) return undefined;
   const at = sources.now();
   const age = at - (last?.auth?.at ?? 0);
-  if (reads !== undefined && age >= 0 && age < keptMs) return last?.auth;
+  if (reads !== undefined && age >= 0 && age < secretKeptMs) return last?.auth;
   const [entries, passwords] = await Promise.all([
     sources.etcd.authentication(endpointOf(via), authNames(o)).catch(() => undefined),
     passwordsOf(sources, o),

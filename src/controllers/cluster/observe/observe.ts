@@ -78,8 +78,8 @@ export interface Remembered {
 export interface Observation {
   readonly observed: Observed;
   readonly reads: KubeReads;
-  /** The addresses of the members that this observation has asked. */
-  readonly asked: readonly string[];
+  /** The members that this observation has asked. */
+  readonly asked: readonly Asked[];
 }
 
 /** Undefined if the EtcdCluster does not exist. `outdated`: the observation was given up, because a member has begun to end. */
@@ -106,7 +106,7 @@ export async function observeCluster(
     const left = await observeCheck(sources, observation.asked, compared);
     const collectorCA = await observeCollectorCA(sources, labelled, remembered);
     const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...left };
-    return { ...observation, observed: deepFreeze(observed), asked: observation.asked.map(({ host }) => host) };
+    return { ...observation, observed: deepFreeze(observed) };
   } catch (error) {
     if (outdated.aborted) return 'outdated';
     return deniedOr(labelled.cluster, error);
