@@ -7,6 +7,7 @@ import { withDefaults } from '../crd/defaults.ts';
 import type { EtcdCluster } from '../crd/etcdcluster.ts';
 import { isRecord, same } from '../values/same.ts';
 import { listed } from '../values/sentence.ts';
+import { forecastOfCopy } from './copy.ts';
 import type { Dump } from './dump.ts';
 import { explainPlan } from './explain.ts';
 import { forecast, type Forecast } from './forecast.ts';
@@ -20,9 +21,10 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
   const fields = changedFields(before.cluster.spec, o.cluster.spec);
   if (fields.length === 0) return `${namespace}/${name}: this edit changes nothing in the spec.\n`;
   const found = forecast(o);
+  const follows = found === undefined ? forecastOfCopy(o) : forecastInWords(found);
   const sections = [
     [`${namespace}/${name}: this edit changes`, ...indented(table(fields))],
-    ...(found === undefined ? [] : [['What follows', ...indented(forecastInWords(found))]]),
+    ...(follows.length === 0 ? [] : [['What follows', ...indented(follows)]]),
     ['What the operator does first', ...indented(explainPlan(o, explainRules(o).plan))],
   ];
   return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;

@@ -11,6 +11,7 @@ import type { EtcdClusterStatus } from '../crd/etcdcluster.ts';
 import { duration, indented, table } from '../values/table.ts';
 import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
+import { explainFeeder } from './copy.ts';
 import type { Dump } from './dump.ts';
 import { explainMembers } from './members.ts';
 import { explainRules } from './rules.ts';
@@ -22,7 +23,8 @@ export function explain({ operator, at, observed: o }: Dump): string {
     section('Steps', () => (plan.kind === 'act' ? table(plan.steps.map(explainStep)) : [])),
     section('Rules, in order', () => table(answers)),
     section('Conditions of the status', () => conditionsOf(statusOf(o, plan))),
-    section('Members', () => explainMembers(o)),
+    section('Members', () => explainMembers(o, plan)),
+    section('Feeder', () => explainFeeder(o)),
     section('Other facts', () => otherFacts(o)),
   ];
   return `${[title(o, operator, at), ...sections.filter((text) => text !== '')].join('\n\n')}\n`;

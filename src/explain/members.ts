@@ -1,24 +1,28 @@
 // The members as a table, with the problems of each member below its row. Pure.
 import { answerOf, isHealthy, lagOf, leaderOf } from '../controllers/cluster/assess/members.ts';
+import { isCopy } from '../controllers/cluster/assess/standby.ts';
 import { troubleOf } from '../controllers/cluster/assess/troubles.ts';
 import { leavingOf } from '../controllers/cluster/gates/leaving.ts';
 import type { Latch } from '../controllers/cluster/observed/latch.ts';
 import type { Member } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import type { PodFacts } from '../controllers/cluster/observed/pod.ts';
+import type { Plan } from '../controllers/cluster/plan.ts';
 import { memberStatuses } from '../controllers/cluster/report/members.ts';
+import { statusOfCopy } from '../controllers/cluster/report/standby.ts';
 import type { MemberStatus } from '../crd/etcdcluster.ts';
 import { ticketKeys } from '../etcd/ticket.ts';
 import { indented, table } from '../values/table.ts';
 
-export function explainMembers(o: Observed): string[] {
+export function explainMembers(o: Observed, plan: Plan): string[] {
   if (o.members.length === 0) return ['none'];
   // The status leaves out members that have left.
-  const statuses = memberStatuses(o);
+  const statuses = statusOfCopy(o, plan).members ?? memberStatuses(o);
   const statusOf = (m: Member) => statuses.find(({ name }) => name === m.name);
   const rows = table([heading, ...o.members.map((m) => row(o, m, statusOf(m)))]);
   const [first = '', ...rest] = rows;
-  return [first, ...rest.flatMap((line, index) => [line, ...indented(problems(o, o.members[index]), 4)])];
+  const below = o.members.map((m) => (isCopy(o) ? problemsInCopy(statusOf(m)) : problems(o, m)));
+  return [first, ...rest.flatMap((line, index) => [line, ...indented(below[index] ?? [], 4)])];
 }
 
 const heading = ['name', 'id', 'role', 'leader', 'healthy', 'pod', 'pvc', 'ticket', 'notes'];
@@ -26,16 +30,31 @@ const heading = ['name', 'id', 'role', 'leader', 'healthy', 'pod', 'pvc', 'ticke
 function row(o: Observed, m: Member, status: MemberStatus | undefined): string[] {
   return [
     m.name,
-    m.listed?.id ?? '-',
-    m.listed === undefined ? `${status?.role ?? 'removed'}, not listed` : (status?.role ?? ''),
-    leaderOf(o) === m ? 'leads' : '-',
-    isHealthy(m) ? 'yes' : 'no',
+    ...(isCopy(o) ? inCopy(status) : inCluster(o, m, status)),
     podOf(m.pod),
     claimOf(m),
     ticketOf(m),
     notesOf(m.latch),
   ];
 }
+
+const inCluster = (o: Observed, m: Member, { role }: Partial<MemberStatus> = {}): string[] => [
+  m.listed?.id ?? '-',
+  m.listed === undefined ? `${role ?? 'removed'}, not listed` : (role ?? ''),
+  leaderOf(o) === m ? 'leads' : '-',
+  isHealthy(m) ? 'yes' : 'no',
+];
+
+/** The operator asks no member of a copy, and the feeder leads. */
+const inCopy = ({ id = '-', role, healthy }: Partial<MemberStatus> = {}): string[] => [
+  id,
+  role ?? 'of an earlier copy',
+  '-',
+  healthy === true ? 'yes' : 'no',
+];
+
+const problemsInCopy = ({ message }: Partial<MemberStatus> = {}): string[] =>
+  message === undefined ? [] : [`trouble: ${message}`];
 
 function podOf(pod: PodFacts | undefined): string {
   if (pod === undefined) return 'none';
@@ -70,8 +89,7 @@ function notesOf({ claimUID, clusterID, memberID, started, version, removed }: L
   return parts.join(', ') || 'none';
 }
 
-function problems(o: Observed, m: Member | undefined): string[] {
-  if (m === undefined) return [];
+function problems(o: Observed, m: Member): string[] {
   const leaving = leavingOf(o, m);
   return [
     ...(isHealthy(m) ? [] : [`trouble: ${troubleOf(m)}`]),

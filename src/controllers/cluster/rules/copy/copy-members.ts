@@ -145,7 +145,7 @@ function recordMembers(o: Observed, why: string): Verdict {
   return actIfAny(reason, why, notes) ?? act(reason, why, [record], { next });
 }
 
-function whySpecDiffers(o: Observed, { version, size, storage }: Bootstrap): string | undefined {
+export function whySpecDiffers(o: Observed, { version, size, storage }: Bootstrap): string | undefined {
   const tls = wantedTLS(o.cluster.spec);
   if (copyMembers(o).some(({ claim, latch }) => claim !== undefined && !same(notedTLS(latch), tls)))
     return 'The modes in spec.tls have changed.';

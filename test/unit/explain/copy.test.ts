@@ -1,0 +1,48 @@
+// The explanation of a copy, and of its edits: the operator then does exactly that.
+import { expect, test } from '@jest/globals';
+import { dumpOf } from '../../../src/explain/dump.ts';
+import { explainEdit } from '../../../src/explain/edit.ts';
+import { explain } from '../../../src/explain/explain.ts';
+import { followingCopy, memberPods, passes } from '../../support/copies.ts';
+import { edit } from '../../support/lifecycle.ts';
+import type { Ground, Operator } from '../../support/loop.ts';
+import { feederSays, readyCopy } from '../../support/switching.ts';
+
+test('members that follow are healthy, and the feeder says what it sees', () => {
+  const text = explain(dumpOf(readyCopy()));
+  expect(text.match(/^ {2}shop-\w+ .* voter +- +yes /gm)).toHaveLength(3);
+  expect(text).toContain('Source: cluster a0, etcd 3.5.21, revision 70');
+  expect(text).not.toMatch(/trouble:|not listed|FAULT/);
+});
+
+test('a member that the feeder does not reach has a trouble', () => {
+  const silent = feederSays(({ copy }) => ({
+    ...(copy && { copy: { ...copy, members: copy.members.slice(1) } }),
+    trouble: { cause: 'MembersUnreachable', message: 'No answer.' },
+  }));
+  const text = explain(dumpOf(readyCopy(silent)));
+  expect([text.match(/trouble: /g)?.length, text]).toEqual([1, expect.stringContaining('Tries again: MembersUnreachable')]);
+});
+
+const podsOf = async (ground: Ground) => (await memberPods(ground)).map(({ metadata }) => metadata ?? {});
+
+function lastLook({ memory }: Operator) {
+  const observed = memory.observed('prod/shop');
+  if (observed === undefined) throw new Error('the operator has not looked');
+  return dumpOf(observed);
+}
+
+test.each([
+  [{ size: 5 }, 'begins again', { names: 0, pods: 0 }],
+  [{ etcd: { extraArgs: { 'max-txn-ops': '256' } } }, 'restart at once', { names: 3, pods: 0 }],
+  [{ recovery: { replaceAfter: '1h' } }, 'No member restarts', { names: 3, pods: 3 }],
+])('the edit %j: %s', async (changes, words, kept) => {
+  const { ground, operator } = await followingCopy();
+  const [dump, before] = [lastLook(operator), await podsOf(ground)];
+  await edit(ground, changes);
+  expect(explainEdit(dump, await ground.cluster()).split('What the operator does first')[0]).toContain(words);
+  await passes(ground, operator, 10);
+  const after = await podsOf(ground);
+  const stay = (field: 'name' | 'uid') => before.filter((pod) => after.some((each) => each[field] === pod[field])).length;
+  expect({ names: stay('name'), pods: stay('uid') }).toEqual(kept);
+});
