@@ -35,7 +35,8 @@ export const monitoring: Scenario = {
     for (const [panel, expr] of queries(trial)) {
       await until(`an answer for "${panel}"`, async () => {
         const found = (await prometheus.query(expr)).filter(({ value: [, number] }) => number !== 'NaN');
-        return found.length === 0 ? { seen: `nothing for ${expr}` } : { is: found };
+        // Prometheus must accept the queries about a copy, and this cluster is none.
+        return found.length === 0 && !panel.startsWith('Copy:') ? { seen: `nothing for ${expr}` } : { is: found };
       });
     }
     await until('no alert', async () => {
