@@ -57,6 +57,18 @@ test('each wrong URL gets its cause', async () => {
   await works(await withURLs(move, `http://${free}:2379`, `http://${host}:2379`));
 });
 
+test('a name that DNS cannot have, and a source without quorum, get their causes', async () => {
+  await using move = await Move.open({ from: '3.5', sizes: [2, 1] });
+  const { urls } = move.given;
+  // No resolver sends a label of more than 63 characters to a server.
+  await named(await withURLs(move, `http://${'a'.repeat(64)}.invalid:2379`), 'NameUnknown', 'urls');
+  await works(await withURLs(move, ...urls));
+  await move.ground.stop(move.source);
+  await named(move, 'SourceHasNoLeader', 'no leader');
+  move.startSource(move.source);
+  await works(move);
+});
+
 test('each mistake in the Secret for TLS gets its cause, and its correction needs no new feeder', async () => {
   await using move = await Move.open({ from: '3.5', sourceTLS: { client: 'Require', requireCertificate: true } });
   const [right, stranger] = [
