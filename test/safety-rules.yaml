@@ -743,6 +743,7 @@ test/unit/operation/keys.test.ts:
   - a dry run never gets an agent that writes
   - a pause stops the agent that writes keys
 test/contract/etcd-takeover.contract.ts:
+  - a feeder never leads less than a majority of the members
   - a feeder commits no data that one member lacks
   - a feeder stops for a member that has lost its log
   - a feeder never disturbs one with a higher number
@@ -795,6 +796,10 @@ test/unit/cluster/loop-switch.test.ts:
   - a switch is taken back after 10 s
   - a switch is complete only when the source no longer answers
   - a Service that has moved stays with the members, and outlives the old EtcdCluster
+test/unit/cluster/loop-switch-losses.test.ts:
+  - a switch is taken back also after the loss of PVCs
+  - a takeover passes over a member only if its data is lost
+  - after the loss of most members in a takeover, the status offers the source only if no client was let in
 test/unit/cluster/rules/switch.test.ts:
   - the members do not take over if the source has accepted a write behind the fence
   - a Switch runs once, for its cluster ID, and begins within a minute or never

@@ -29,7 +29,8 @@ export function explainFeeder({ standby }: Observed): readonly string[] {
   return state === undefined ? [`${pod.name} does not answer: ${silence}`] : [`${pod.name} answers`, ...inWords(state)];
 }
 
-const line = <T>(fact: T | undefined, words: (fact: T) => string): string[] => (fact === undefined ? [] : [words(fact)]);
+const line = <T>(fact: T | undefined, words: (fact: T) => string): string[] =>
+  fact === undefined ? [] : [words(fact)];
 
 const inWords = ({ source, answering, copy, halt, trouble, switch: switching }: FeederState): readonly string[] => [
   ...line(source, (it) => `Source: cluster ${it.clusterID}, etcd ${it.version}, revision ${it.revision} at ${it.time}`),
@@ -39,5 +40,7 @@ const inWords = ({ source, answering, copy, halt, trouble, switch: switching }: 
   ...line(copy?.compared, ({ revision, time }) => `Same hash as the source: revision ${revision} at ${time}`),
   ...line(halt, ({ cause, message }) => `Has stopped: ${cause}: ${message}`),
   ...line(trouble, ({ cause, message }) => `Tries again: ${cause}: ${message}`),
-  ...line(switching, ({ operation, phase, failure }) => `Switch ${operation}: ${phase} ${failure?.message ?? ''}`.trim()),
+  ...line(switching, ({ operation, phase, failure }) =>
+    `Switch ${operation}: ${phase} ${failure?.message ?? ''}`.trim(),
+  ),
 ];

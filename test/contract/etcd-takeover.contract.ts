@@ -244,6 +244,27 @@ export function takeoverContract(minor: Minor): void {
       expect(await leadsAgain(feeder)).toBe(false);
     });
 
+    test.each([
+      { when: 'nobody has the removals', have: [], know: [], leads: true },
+      { when: 'only that member knew the commit', have: [1, 2], know: [2], leads: true },
+      { when: 'both others have the removals', have: [0, 1], know: [], leads: false },
+      { when: 'one of the others knows the commit', have: [1, 2], know: [1], leads: false },
+    ])('the next feeder completes the takeover without a lost member when $when', async ({ have, know, leads }) => {
+      await using copy = await restored();
+      const { send, removals } = await afterFeeder(copy);
+      const [peerURLs, lost] = [copy.members.map(({ peerURL }) => peerURL), copy.member(2)];
+      const without = (count: number) => ({ peerURLs: peerURLs.slice(0, -count), lostURLs: peerURLs.slice(-count) });
+      await send(have, removals);
+      await send(know, [...removals, emptyEntry], 3);
+      await ground.stop(lost);
+      await expect(copy.open(2, without(2))).rejects.toMatchObject({ why: 'WrongMembers' });
+      {
+        using feeder = await copy.open(2, without(1));
+        expect(await leadsAgain(feeder)).toBe(leads);
+      }
+      await expectOwnCluster(copy, 3n, copy.members.slice(0, 2));
+    });
+
     test('a member that is killed right after the removal of its vote elects itself', async () => {
       await using copy = await restored({ size: 1 });
       const { send, removals } = await afterFeeder(copy);

@@ -105,11 +105,13 @@ export class FakeFeeders implements Feeders {
   }
 
   /** The members lose the votes of the feeder, and elect a leader. */
-  async promote({ members }: Pick<FedCopy, 'members'>): Promise<void> {
+  async promote({ members, lostURLs = [] }: Pick<FedCopy, 'members' | 'lostURLs'>): Promise<void> {
     for (const { name } of members) {
       const disk = await this.#ground.kubelet.diskOf(name);
       const all = disk.log.flatMap((entry) => (entry.type === 'bootstrap' ? entry.members : []));
-      const votes = all.filter((each) => !members.some((m) => m.name === each.name));
+      const votes = all.filter(
+        ({ name: its }) => !members.some((m) => m.name === its) && !lostURLs.some((url) => url.includes(`//${its}.`)),
+      );
       this.#ground.kubelet.kill(name);
       disk.log = [...disk.log, ...votes.map(({ id }) => ({ type: 'remove', id }) as const)];
     }
@@ -147,7 +149,10 @@ export class FakeFeeders implements Feeders {
     return withoutUndefined<CopyState>({
       base,
       clusterID: known[0] && toHex(known[0].clusterID),
-      members: known.map(({ name, memberID }) => ({ name, id: toHex(memberID), ...(revision && { revision }) })),
+      members: members.map(({ name }) => {
+        const { memberID } = known.find((each) => each.name === name) ?? {};
+        return memberID === undefined ? { name } : { name, id: toHex(memberID), ...(revision && { revision }) };
+      }),
       revision,
       ...(isCurrent && {
         completeTime: rfc3339(now),

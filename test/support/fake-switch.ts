@@ -2,6 +2,7 @@
 import type { Answering, Order, SwitchState } from '../../src/agent/standby/feed-task.ts';
 import { etcdClusters } from '../../src/crd/kinds.ts';
 import { annotations, labels, switchFinalizer } from '../../src/crd/labels.ts';
+import { quorum } from '../../src/etcd/quorum.ts';
 import { claims, pods } from '../../src/kube/objects.ts';
 import type { Ground } from './loop.ts';
 
@@ -49,7 +50,7 @@ export class FakeSwitch {
     const phase = {
       Fence: this.outcome,
       TakeBack: 'TakenBack',
-      TakeOver: this.isSlow ? 'TakingOver' : 'TakenOver',
+      TakeOver: this.#canLead(order) ? 'TakenOver' : 'TakingOver',
     } as const;
     const revision = order.kind === 'TakeOver' ? order.revision : ground.feeders.source.revision;
     const failure = { cause: 'DataDiffers', message: 'The hashes differ.' } as const;
@@ -65,6 +66,13 @@ export class FakeSwitch {
     if (state.phase !== 'TakenOver' || this.isPromoted) return;
     this.isPromoted = true;
     await ground.feeders.promote(order.copy);
+  }
+
+  /** A feeder needs each member of its order, unless the members have taken over. */
+  #canLead({ copy }: OfSwitch): boolean {
+    const { etcd, kubelet } = this.#ground;
+    const running = copy.members.filter(({ name }) => etcd.isRunning(kubelet.addressOf(name)));
+    return !this.isSlow && running.length >= (this.isPromoted ? quorum(copy.votes.length) : copy.members.length);
   }
 
   async #check({ kind }: OfSwitch): Promise<void> {

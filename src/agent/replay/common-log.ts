@@ -17,6 +17,7 @@ export interface Voters {
 
 interface URLs {
   readonly peerURLs: readonly string[];
+  readonly lostURLs?: readonly string[];
   readonly ownURLs: readonly string[];
 }
 
@@ -28,13 +29,13 @@ export function votersOf(lists: readonly (MemberList | undefined)[], urls: URLs)
   return all.length === lists.length ? all[0] : undefined;
 }
 
-function votersIn({ clusterID, members: listed }: MemberList, { peerURLs, ownURLs }: URLs): Voters {
+function votersIn({ clusterID, members: listed }: MemberList, { peerURLs, lostURLs = [], ownURLs }: URLs): Voters {
   const idsAt = (urls: readonly string[]) =>
     urls.flatMap((url) => listed.filter((each) => each.peerURLs.includes(url)).map(({ id }) => id));
   const [members, votes] = [idsAt(peerURLs), idsAt(ownURLs)];
-  const expected = peerURLs.length + ownURLs.length;
+  const expected = peerURLs.length + lostURLs.length + ownURLs.length;
   if (votes.length < ownURLs.length && listed.length < expected) throw takenOver();
-  if (listed.length !== expected || members.length + votes.length !== expected)
+  if (listed.length !== expected || members.length + idsAt(lostURLs).length + votes.length !== expected)
     throw new LeadError('WrongMembers', 'A member of the copy was restored with other peer URLs than the feeder has.');
   return { clusterID, members, votes };
 }

@@ -4,6 +4,7 @@
 // Danger avoided: an entry is committed that one member lacks. Another feeder would replace it there, and the data would differ without an error.
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
+import { quorum } from '../../etcd/quorum.ts';
 import type { Position } from './common-log.ts';
 import { asRoot, emptyEntry, kindOf, removalOf, type Content } from './entries.ts';
 import { findCommonEnd } from './first-steps.ts';
@@ -37,8 +38,12 @@ export class Feeder implements Disposable {
 
   /** Resolves when the ports of the votes are open. */
   static async open(leading: Leading): Promise<Feeder> {
-    if (leading.ownURLs.length !== leading.peerURLs.length)
+    const { ownURLs, peerURLs, lostURLs = [] } = leading;
+    if (ownURLs.length !== peerURLs.length + lostURLs.length)
       throw new LeadError('WrongMembers', 'A feeder needs as many votes as the copy has members.');
+    // The others can have taken over and accepted writes. Only a majority has a member that knows of it.
+    if (peerURLs.length < quorum(ownURLs.length))
+      throw new LeadError('WrongMembers', 'Most members of the copy are lost.');
     const feeder = new Feeder(leading);
     try {
       await feeder.#followers.port.listen();
@@ -100,7 +105,7 @@ export class Feeder implements Disposable {
       const { all, voters } = followers;
       const start = performance.now();
       // All members have all data. So from here on the rule of raft is enough, and a member that fails now does not prolong the outage.
-      const needed = () => (performance.now() - start < forAllMs ? all.length : Math.floor(all.length / 2) + 1);
+      const needed = () => (performance.now() - start < forAllMs ? all.length : quorum(followers.size));
       // In one message: with only some of the votes removed, the members would elect a leader that tolerates no failure.
       const last = await this.#append((voters?.votes ?? []).map(removalOf), needed);
       this.#end = undefined;

@@ -7,8 +7,10 @@ import { LeadError, takenOver } from './lead-error.ts';
 import { PeerPort, type Outgoing, type PortSettings } from './peer-port.ts';
 
 export interface Leading extends PortSettings {
-  /** Those of the members: as many as `ownURLs`. */
+  /** Those of the members. Together with `lostURLs`, as many as `ownURLs`. */
   readonly peerURLs: readonly string[];
+  /** Members whose data is lost for good: a minority. They stay voters, and the feeder does not wait for them. */
+  readonly lostURLs?: readonly string[];
   /** Higher for each new feeder of a copy. Its terms begin there, so the members ignore each earlier one. */
   readonly number: number;
   readonly stopping: AbortSignal;
@@ -21,6 +23,8 @@ const termsOfOne = 1n << 24n;
 
 export class Followers implements Disposable {
   readonly all: readonly Follower[];
+  /** With the lost members. */
+  readonly size: number;
   readonly port: PeerPort;
   /** Undefined until all members have answered. */
   voters: Voters | undefined;
@@ -37,6 +41,7 @@ export class Followers implements Disposable {
 
   constructor(leading: Leading, hear: (follower: Follower, message: RaftMessage) => void) {
     this.#leading = leading;
+    this.size = leading.ownURLs.length;
     this.#lowest = BigInt(leading.number) * termsOfOne;
     this.port = new PeerPort(leading, (message, clusterID) => {
       const follower = this.all.find(({ id }) => id === message.from);

@@ -24,7 +24,7 @@ export async function handOver(followers: Followers, removals: Position): Promis
     asked.add(follower);
     await follower.send(commit());
     const list = await follower.list();
-    if (list?.members.length === followers.all.length) first ??= follower;
+    if (list?.members.length === followers.size) first ??= follower;
     else await delay(list === undefined ? 10 * pauseMs : pauseMs);
     asked.delete(follower);
     followers.wake();

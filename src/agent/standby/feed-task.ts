@@ -73,6 +73,8 @@ export interface FedCopy {
     /** Data with authentication needs https. The feeder shows the certificate in `memberFolder`, or logs in as at the source. */
     readonly clientURL: string;
   }[];
+  /** Only for TakeOver, and only for a feeder that has had no order: the peer URLs of members without data. `members` lacks them. */
+  readonly lostURLs?: readonly string[];
   /** The peer URLs of the feeder, one for each member. The feeder listens on their ports. */
   readonly votes: readonly string[];
   /** The name in the certificate of the client port. Default: the host of each `clientURL`. */

@@ -58,12 +58,12 @@ export class Members implements Disposable {
 
   /** Opens the ports of the votes. */
   static async open(copy: FedCopy, tools: FeedTools, stopping: AbortSignal): Promise<Members> {
-    const { members, votes: ownURLs, peerName } = copy;
+    const { members, votes: ownURLs, lostURLs = [], peerName } = copy;
     const { number, host: listenHost = '' } = tools.task;
     const identity = () => readIdentity(join(tools.root, feederFolders.peer));
     const tls = peerName === undefined ? {} : { tls: { identity, peerName } };
-    const peerURLs = members.map(({ peerURL }) => peerURL);
-    const feeder = await Feeder.open({ peerURLs, ownURLs, listenHost, number, stopping, patienceMs: Infinity, ...tls });
+    const urls = { peerURLs: members.map(({ peerURL }) => peerURL), lostURLs, ownURLs };
+    const feeder = await Feeder.open({ ...urls, listenHost, number, stopping, patienceMs: Infinity, ...tls });
     return new Members(copy, tools, feeder, stopping);
   }
 

@@ -9,6 +9,10 @@ export const switchReasons = {
     'Nothing: the cluster takes over within 10 s, or the source accepts writes again.',
   ),
   TakingOver: work('The members take over from the source. There is no way back.'),
+  TakeoverFailed: person(
+    'Most members have lost their data during the takeover, before clients were let in. The source has all writes.',
+    'End the fence at the source, as `plan.action` says, and delete this EtcdCluster. If no feeder can see the source, also remove the finalizer `etcdoperator.dev/switch`.',
+  ),
   TakingBack: work(
     'The switch has failed. The operator lets the source accept writes again.',
     'Usually nothing. If the feeder cannot reach the source, `status.plan.action` has the commands that end the fence. If the namespace is being deleted, then also remove the finalizer `etcdoperator.dev/switch`.',

@@ -21,7 +21,10 @@ test('a member that the feeder does not reach has a trouble', () => {
     trouble: { cause: 'MembersUnreachable', message: 'No answer.' },
   }));
   const text = explain(dumpOf(readyCopy(silent)));
-  expect([text.match(/trouble: /g)?.length, text]).toEqual([1, expect.stringContaining('Tries again: MembersUnreachable')]);
+  expect([text.match(/trouble: /g)?.length, text]).toEqual([
+    1,
+    expect.stringContaining('Tries again: MembersUnreachable'),
+  ]);
 });
 
 const podsOf = async (ground: Ground) => (await memberPods(ground)).map(({ metadata }) => metadata ?? {});
@@ -43,6 +46,7 @@ test.each([
   expect(explainEdit(dump, await ground.cluster()).split('What the operator does first')[0]).toContain(words);
   await passes(ground, operator, 10);
   const after = await podsOf(ground);
-  const stay = (field: 'name' | 'uid') => before.filter((pod) => after.some((each) => each[field] === pod[field])).length;
+  const stay = (field: 'name' | 'uid') =>
+    before.filter((pod) => after.some((each) => each[field] === pod[field])).length;
   expect({ names: stay('name'), pods: stay('uid') }).toEqual(kept);
 });

@@ -1,9 +1,10 @@
 // Questions about a copy: which members it has, whose data they have, and whether they follow. Pure.
 import type { Base, FedCopy, Origin } from '../../../agent/standby/feed-task.ts';
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import { peerScheme } from '../../../etcd/tls-arguments.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { votesOf } from '../desired/feeder.ts';
-import { clientURL } from '../desired/names.ts';
+import { clientURL, peerURL } from '../desired/names.ts';
 import { identityOf, notedTLS, peerIdentity, wantedTLS } from '../desired/tls.ts';
 import { isSetAside } from '../observed/latch.ts';
 import type { Member } from '../observed/member.ts';
@@ -106,22 +107,35 @@ export const asExtent = ({ clusterID, revision, term }: Origin): Extent => ({
 });
 
 /** For the orders of the feeder. Undefined until all members have the base. */
-export function fedCopy(o: Observed): FedCopy | undefined {
-  const [members, cluster] = [copyMembers(o), clusterName(o)];
-  const [first] = members;
-  const extent = first && extentOf(o, first);
-  if (first === undefined || extent === undefined || !haveAllBase(o)) return undefined;
-  const tls = notedTLS(first.latch);
+export const fedCopy = (o: Observed): FedCopy | undefined =>
+  haveAllBase(o) && baseOf(o) !== undefined ? namedCopy(o) : undefined;
+
+/** Also with members whose PVC is deleted: a fence must end even if no PVC is left. */
+export function namedCopy(o: Observed): FedCopy {
+  const [names, cluster] = [namesOfCopy(o), clusterName(o)];
+  const first = copyMembers(o).find(({ latch }) => copyOf(latch) !== undefined);
+  const extent = (first && extentOf(o, first)) ?? extentWithoutPVC(o);
+  const tls = first === undefined ? wantedTLS(o.cluster.spec) : notedTLS(first.latch);
   const { serverName } = identityOf(cluster, tls);
   const scheme = tls.client === 'Off' ? 'http:' : 'https:';
   return {
     base: extent.base,
     origin: asOrigin(extent),
-    members: members.map(({ name, peerURL }) => ({ name, peerURL, clientURL: clientURL(cluster, name, scheme) })),
-    votes: votesOf(cluster, tls, members.length).map(({ peerURL }) => peerURL),
+    members: names.map((name) => ({
+      name,
+      peerURL: peerURL(cluster, name, peerScheme(tls)),
+      clientURL: clientURL(cluster, name, scheme),
+    })),
+    votes: votesOf(cluster, tls, names.length).map((vote) => vote.peerURL),
     ...(tls.peer === 'Off' ? {} : { peerName: peerIdentity(cluster) }),
     ...(serverName === undefined ? {} : { serverName }),
   };
+}
+
+function extentWithoutPVC({ cluster, standby }: Observed): CopyOf {
+  const { sourceClusterID: clusterID = '', revision = 0, sourceTerm: term = 0 } = cluster.status?.standby ?? {};
+  const { base = '' } = standby?.state?.copy ?? {};
+  return { base, clusterID, revision, term };
 }
 
 /** With the users of the source, etcd knows the operator by its certificate, or by the password of root. */

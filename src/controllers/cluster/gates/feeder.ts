@@ -42,7 +42,7 @@ const isOpen = (noted: { readonly completionTime?: string } | undefined): boolea
 const nameOf = (o: Observed): string => feederName(clusterName(o).name);
 const serviceOf = (o: Observed): Service | undefined => o.services.find(({ metadata }) => metadata?.name === nameOf(o));
 
-const deleteFeeder = ({ name, uid, deleting }: FeederPod): Step[] =>
+export const deleteFeeder = ({ name, uid, deleting }: FeederPod): Step[] =>
   deleting ? [] : [{ kind: 'DeleteFeeder', name, uid }];
 
 /** What is left of the feeder. */

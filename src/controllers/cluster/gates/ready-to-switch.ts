@@ -5,8 +5,8 @@ import { fenceRoles } from '../../../etcd/auth.ts';
 import { exactBytes } from '../../../values/quantity.ts';
 import { listedShortly, withFullStop } from '../../../values/sentence.ts';
 import { isUnchecked } from '../assess/comparison.ts';
+import { lostNames } from '../assess/copy-losses.ts';
 import { isLatched, latchedClusterID } from '../assess/identity.ts';
-import { namesOf } from '../assess/members.ts';
 import { differs } from '../assess/outdated.ts';
 import { copyMembers, copyState, delayOf, followAll } from '../assess/standby.ts';
 import { answeringElsewhere, answeringPods } from '../assess/switch.ts';
@@ -173,10 +173,11 @@ function hasSpec(o: Observed): boolean {
 /** Services lead only to Pods whose probes succeed. */
 export function unreadyMembers(o: Observed): readonly Obstacle[] {
   const unready = copyMembers(o).filter(({ pod }) => pod?.containersReady !== true || pod.deleting);
+  const names = [...new Set([...unready.map(({ name }) => name), ...lostNames(o)])];
   return when(
-    unready.length > 0,
+    names.length > 0,
     'MembersNotReady',
-    `Clients could not use ${namesOf(unready)}.`,
+    `Clients could not use ${listedShortly(names)}.`,
     'Wait: status.members says why.',
   );
 }

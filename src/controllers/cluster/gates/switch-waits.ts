@@ -5,11 +5,15 @@ import { fenceRoles } from '../../../etcd/auth.ts';
 import type { SwitchStatus } from '../../../crd/switch.ts';
 import { listedShortly } from '../../../values/sentence.ts';
 import { milliseconds } from '../../../values/time.ts';
+import { awayMembers, isMajorityWithout, lostNames } from '../assess/copy-losses.ts';
 import { latchedClusterID } from '../assess/identity.ts';
+import { namesOf } from '../assess/members.ts';
 import { answeringElsewhere, answeringPods, canBeDeleted, feederOn } from '../assess/switch.ts';
 import { isBeingDeleted, isPaused } from '../assess/wanted.ts';
+import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isSourceSilent, moveServices, noteForSource, notedPods, stopSource } from './clients.ts';
+import { kubectl } from './commands.ts';
 import { howToStop, podNames } from './old-objects.ts';
 import { stalled, wait, type Held } from './rule.ts';
 
@@ -37,18 +41,31 @@ const patienceMs = 20_000;
 /** The operator never connects to the source. So without a feeder, only a person can end the fence. */
 export function waitForTakeBack(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'The switch has failed, and the source possibly still accepts no writes.';
-  const role = `${fenceRoles}${latchedClusterID(o) ?? ''}`;
-  const action = `To end the fence yourself, run \`etcdctl alarm disarm\` and \`etcdctl role delete ${role}\` at the source.`;
+  const action = `To end the fence yourself, run ${endFenceCommands(o)} at the source.`;
   const details = { next: whyNotYet(o), action, lacks };
   return (o.now - milliseconds(startTime) < patienceMs ? wait : stalled)('TakingBack', message, details);
 }
 
-export const waitForTakeover = (o: Observed): Held =>
-  wait('TakingOver', 'No cluster accepts writes until the members have taken over.', {
-    next: whyNotYet(o),
-    action: 'Do not end the alarm at the source: the members have possibly taken over already.',
-    lacks,
-  });
+export const endFenceCommands = (o: Observed): string =>
+  `\`etcdctl alarm disarm\` and \`etcdctl role delete ${fenceRoles}${latchedClusterID(o) ?? ''}\``;
+
+export function waitForTakeover(o: Observed, { startTime }: SwitchStatus): Held {
+  const message = 'No cluster accepts writes until the members have taken over.';
+  const away = o.now - milliseconds(startTime) < patienceMs ? [] : awayMembers(o);
+  const action = 'Do not end the alarm at the source: the members have possibly taken over already.';
+  const details = { next: whyNotYet(o), lacks };
+  return away.length === 0
+    ? wait('TakingOver', message, { ...details, action })
+    : stalled('TakingOver', message, { ...details, action: howToGoOn(o, away) });
+}
+
+function howToGoOn(o: Observed, away: readonly Member[]): string {
+  const first = `Do not end the alarm at the source. Bring ${namesOf(away)} back: \`status.members\` says what is wrong.`;
+  const objects = away.flatMap(({ name }) => [`pvc/${name}`, `pod/${name}`]).join(' ');
+  return isMajorityWithout(o, away.length + lostNames(o).length)
+    ? `${first} Or go on with the others, which have all data: run ${kubectl(o, `delete ${objects} --wait=false`)}.`
+    : first;
+}
 
 /** Deleted Pods end after a second, and the feeder looks once a second. */
 const endsWithinMs = 15_000;

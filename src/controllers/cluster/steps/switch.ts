@@ -3,8 +3,8 @@ import { etcdClusters } from '../../../crd/kinds.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { SwitchStatus } from '../../../crd/switch.ts';
 import { pods, services } from '../../../kube/objects.ts';
+import { copyToSwitch } from '../assess/copy-losses.ts';
 import { latchedClusterID } from '../assess/identity.ts';
-import { fedCopy } from '../assess/standby.ts';
 import { switchID } from '../assess/switch.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Owner } from '../observed/old.ts';
@@ -64,8 +64,8 @@ export const switchSteps: Definitions<SwitchStep> = {
 
 /** No step while no feeder answers. */
 export function orderSwitch(o: Observed, note: SwitchStatus, kind: 'Fence' | 'TakeOver' | 'TakeBack'): StandbyStep[] {
-  const [copy, clusterID] = [fedCopy(o), latchedClusterID(o)];
-  if (copy === undefined || clusterID === undefined) return [];
+  const [copy, clusterID] = [copyToSwitch(o), latchedClusterID(o)];
+  if (clusterID === undefined) return [];
   const terms = { operation: switchID(note), clusterID, copy, answered: note.answered ?? [] };
   return orderFeeder(
     o,

@@ -17,6 +17,7 @@ import { serviceObstacles, unpausedSource } from '../../gates/old-objects.ts';
 import { interruptions, obstaclesOf, unreadyMembers } from '../../gates/ready-to-switch.ts';
 import { act, actIfAny, waitUntil, type Rule, type Verdict } from '../../gates/rule.ts';
 import { waitForFence, waitForSource, waitForTakeBack, waitForTakeover } from '../../gates/switch-waits.ts';
+import { afterLosses } from '../../gates/takeover-losses.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Task } from '../../observed/operation.ts';
 import { latchStep } from '../../steps/claim.ts';
@@ -142,8 +143,9 @@ function takeOver(o: Observed, note: SwitchStatus): Verdict {
   const state = feederOn(o, note);
   if (state?.phase !== 'TakenOver')
     return (
+      afterLosses(o, note) ??
       actIfAny('TakingOver', takesOver(note), state?.phase === 'TakingOver' ? [] : promote(o, note)) ??
-      waitForTakeover(o)
+      waitForTakeover(o, note)
     );
   // The gates come before the note: after it, the rule `roles` would first wait for answers of the members.
   // If somebody has ended the alarm meanwhile, the feeder has copied further writes.
