@@ -1,5 +1,5 @@
-// The operator: reads its flags, serves health and metrics, waits for CRDs that fit, and works while it holds the Lease.
-// After SIGTERM it finishes the running passes.
+// The operator: reads its flags, serves health and metrics, waits for CRDs that fit, and works in its shares of the namespaces.
+// After SIGTERM it finishes the running passes, and hands its shares over.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentSource } from './controllers/agent-program.ts';
@@ -8,7 +8,6 @@ import { identitiesFrom } from './controllers/certificates/identities.ts';
 import { startClusters, type ClusterController } from './controllers/cluster/controller.ts';
 import { startHistories } from './controllers/history/controller.ts';
 import type { Controller, ControllerOptions } from './controllers/loop.ts';
-import type { Observed } from './controllers/cluster/observed/observed.ts';
 import { startOperations } from './controllers/operation/controller.ts';
 import { startSnapshots } from './controllers/snapshot/controller.ts';
 import { startSchedules } from './controllers/schedule/controller.ts';
@@ -16,12 +15,15 @@ import { startUsers } from './controllers/user/controller.ts';
 import { KubeError } from './errors.ts';
 import { createEtcd } from './etcd/client.ts';
 import type { Etcd } from './etcd/etcd.ts';
-import { debugPages } from './explain/debug-pages.ts';
+import { debugPages } from './debug-pages.ts';
 import { createKube, type KubeClient } from './kube/client.ts';
 import { monotonicClock } from './kube/clock.ts';
 import { createEventRecorder } from './kube/events.ts';
-import { lead, type Leadership } from './kube/lease.ts';
+import { takePart } from './kube/lease.ts';
 import { NamespaceLeases } from './kube/namespace-leases.ts';
+import { OwnShares } from './kube/own-shares.ts';
+import { shareCount } from './kube/share-table.ts';
+import { ability } from './process/ability.ts';
 import { answerTo, ConfigError, readConfig, type Config } from './process/config.ts';
 import { giveCRDsTo } from './process/helm-release.ts';
 import { checkPage, serve, type Pages } from './process/http.ts';
@@ -39,11 +41,11 @@ interface Process {
 interface Running {
   readonly stuck: () => string | undefined;
   readonly trouble: () => string | undefined;
-  readonly observed: (key: string) => Observed | undefined;
+  readonly clusters: ClusterController;
   readonly stop: () => Promise<void>;
 }
 
-/** The longest time of a write. A write that begins before the renew deadline ends before another replica can hold the Lease. */
+/** The longest time of a write. A write begins only if it ends before another replica can have the namespace. */
 const writeDeadlineMs = 4_000;
 
 async function main(): Promise<void> {
@@ -65,9 +67,9 @@ async function main(): Promise<void> {
   });
   let running: Running | undefined;
   const current = (): Running | undefined => running;
-  const observed = (key: string): Observed | undefined => running?.observed(key);
+  const clusters = (): ClusterController | undefined => running?.clusters;
   await serve(config.healthAddress, healthPages(current, crds));
-  await serve(config.debugAddress, debugPages(observed, `${config.leaseNamespace}/${config.leaseName}`));
+  await serve(config.debugAddress, debugPages(clusters, `${config.leaseNamespace}/${config.leaseName}`));
   await serve(config.metricsAddress, metricsPages(metrics));
   log.info({ identity: config.identity, namespaces: config.watchNamespaces, settings: config.settings }, 'started');
   const stopping = new AbortController();
@@ -99,101 +101,106 @@ const crdsTo =
   (level: 'info' | 'warn', why: string): void =>
     log[level]({ why }, 'installed CRDs');
 
-/** Takes part in the election, and runs the controllers while this replica leads. */
-function work({ config, log, metrics, kube }: Process): Running {
-  let working: Working | undefined;
-  const trouble = leaseTrouble(log);
+/** Runs the controllers, which work in the shares of the namespaces that this replica gets. */
+function work(replica: Process): Running {
+  const { config, log, metrics, kube } = replica;
+  const shares = ownShares(replica);
   const etcd = etcdClient(metrics, kube);
-  const leadership: Leadership = lead({
+  const { namespaces, clusters, all } = start(replica, etcd, shares);
+  const firstOf = (ask: (controller: Controller) => string | undefined) => all.map(ask).find(Boolean);
+  const stuck = () => firstOf((controller) => controller.stuck());
+  const [trouble, isAble, stopping] = [leaseTrouble(log), ability(), new AbortController()];
+  const keeping = namespaces.keep(stopping.signal);
+  const membership = takePart({
     kube: kube.within({ deadlineMs: writeDeadlineMs }),
     clock: monotonicClock,
     namespace: config.leaseNamespace,
     name: config.leaseName,
     identity: config.identity,
-    async onStarted(signal, note) {
-      log.info('leading');
-      metrics.leading(true);
-      working = start({ config, log, metrics, kube }, etcd, { leadership, note });
-      await working.namespaces.keep(signal);
-      await Promise.all([working.clusters, ...working.others].map((controller) => controller.stop()));
-    },
-    note: () => working?.clusters.note(),
-    onStopped() {
-      working = undefined;
-      log.info('no longer leading');
-      metrics.leading(false);
-      etcd.close();
+    shares,
+    isAble: () =>
+      isAble({
+        now: monotonicClock.now(),
+        isWatching: all.every((controller) => controller.isWatching()),
+        isStuck: stuck() !== undefined,
+        isInTouch: shares.isInTime(),
+      }),
+    clustersIn: clusters.clustersIn,
+    note: clusters.note,
+    onLeading(leads) {
+      log.info(leads ? 'leading' : 'no longer leading');
+      metrics.leading(leads);
     },
     onError: (error) => trouble.note(error),
   });
   return {
-    stuck: () => firstOf(working, (controller) => controller.stuck()),
-    trouble: () =>
-      trouble.words() ?? working?.namespaces.trouble() ?? firstOf(working, (controller) => controller.denied()),
-    observed: (key) => working?.clusters.observed(key),
+    clusters,
+    stuck,
+    trouble: () => trouble.words() ?? namespaces.trouble() ?? firstOf((controller) => controller.denied()),
     async stop() {
-      await leadership.stop();
+      await membership.stop();
+      stopping.abort();
+      await Promise.all([keeping, ...all.map((controller) => controller.stop())]);
       etcd.close();
       kube.close();
     },
   };
 }
 
-/** What the leader runs. */
+function ownShares({ log, metrics, kube }: Process): OwnShares {
+  const shares = new OwnShares(monotonicClock);
+  let told = 0;
+  const tell = (): void => {
+    if (told !== shares.size()) log.info({ shares: shares.size(), of: shareCount }, 'shares of the namespaces');
+    told = shares.size();
+    metrics.shares(told);
+  };
+  shares.listen({ opened: () => kube.catchUp() });
+  shares.listen({ opened: tell, left: tell });
+  return shares;
+}
+
 interface Working {
   readonly namespaces: NamespaceLeases;
   readonly clusters: ClusterController;
-  readonly others: readonly Controller[];
+  readonly all: readonly Controller[];
 }
 
-function firstOf(
-  working: Working | undefined,
-  ask: (controller: Controller) => string | undefined,
-): string | undefined {
-  const all = working === undefined ? [] : [working.clusters, ...working.others];
-  return all.map(ask).find((words) => words !== undefined);
-}
-
-interface Lead {
-  readonly leadership: Leadership;
-  /** Of the last leader. */
-  readonly note: string | undefined;
-}
-
-function start({ config, log, metrics, kube }: Process, etcd: Etcd, { leadership, note }: Lead): Working {
+function start({ config, log, metrics, kube }: Process, etcd: Etcd, shares: OwnShares): Working {
+  const unfenced = kube.within({ deadlineMs: writeDeadlineMs });
   const namespaces = new NamespaceLeases({
-    kube: kube.within({ deadlineMs: writeDeadlineMs }),
+    kube: unfenced,
     clock: monotonicClock,
     namespaces: config.watchNamespaces,
+    shares,
     installation: `${config.leaseNamespace}/${config.leaseName}`,
     onOther: (why) => log.warn({ why }, 'another operator'),
   });
   const mayWriteUntil = (namespace: string): number =>
-    Math.min(leadership.mayWriteUntil(), namespaces.mayWriteUntil(namespace));
-  const writer = kube.within({ deadlineMs: writeDeadlineMs, mayWriteUntil });
+    Math.min(shares.mayWriteUntil(namespace), namespaces.mayWriteUntil(namespace));
   const shared: ControllerOptions = {
     kube,
-    writer,
+    writer: kube.within({ deadlineMs: writeDeadlineMs, mayWriteUntil }),
     namespaces: config.watchNamespaces,
+    shares,
     worksIn: (namespace) => namespaces.holds(namespace),
     mayWrite: (namespace) => refuseWithoutLease(mayWriteUntil(namespace)),
-    events: createEventRecorder({ kube: writer, clock: monotonicClock, instance: config.identity }),
+    // An Event tells what has happened, also if its namespace has moved on since.
+    events: createEventRecorder({ kube: unfenced, clock: monotonicClock, instance: config.identity }),
     log,
     metrics,
   };
   const agents = agentsOf(config);
-  return {
-    namespaces,
-    clusters: startClusters({ ...shared, etcd, settings: config.settings, agents, note }),
-    others: [
-      startOperations({ ...shared, agents }),
-      startSnapshots({ ...shared, agents }),
-      startSchedules(shared),
-      startHistories({ ...shared, agents }),
-      startUsers(shared),
-      startCertificates({ ...shared, domain: config.settings.clusterDomain }),
-    ],
-  };
+  const clusters = startClusters({ ...shared, etcd, settings: config.settings, agents });
+  const others = [
+    startOperations({ ...shared, agents }),
+    startSnapshots({ ...shared, agents }),
+    startSchedules(shared),
+    startHistories({ ...shared, agents }),
+    startUsers(shared),
+    startCertificates({ ...shared, domain: config.settings.clusterDomain }),
+  ];
+  return { namespaces, clusters, all: [clusters, ...others] };
 }
 
 /** Agents run in the image of the operator. So Node and the agent are where they are in this process. */
@@ -211,7 +218,7 @@ const etcdClient = ({ etcdCall: observeCall }: Metrics, kube: KubeClient) =>
     deadlines: { change: writeDeadlineMs },
   });
 
-/** Calls to etcd end within their own deadline, before another replica can lead. */
+/** Calls to etcd end within their own deadline, before another replica can have the namespace. */
 function refuseWithoutLease(mayWriteUntil: number): void {
   if (mayWriteUntil - monotonicClock.now() < writeDeadlineMs) {
     throw new KubeError(
@@ -221,7 +228,7 @@ function refuseWithoutLease(mayWriteUntil: number): void {
   }
 }
 
-/** The operator tries the Lease every two seconds. So without a new error for longer the Lease works again. */
+/** The operator tries the Lease every second, and a try takes at most 4 s. So without a new error for longer the Lease works again. */
 function leaseTrouble(log: Logger) {
   const lastsMs = 5_000;
   const isNews = onceUntilItChanges(monotonicClock);
@@ -237,7 +244,7 @@ function leaseTrouble(log: Logger) {
   };
 }
 
-/** For the kubelet. A standby replica is ready, too. A replica that waits for CRDs, or lacks a necessary permission, is not. */
+/** For the kubelet. A replica without shares is ready, too. A replica that waits for CRDs, or lacks a necessary permission, is not. */
 const healthPages = (running: () => Running | undefined, crds: InstalledCRDs): Pages => ({
   '/healthz': () => checkPage(() => running()?.stuck()),
   '/readyz': () => checkPage(() => crds.trouble() ?? running()?.trouble()),

@@ -1,4 +1,4 @@
-# Rights in the namespace of the operator: the Lease decides which replica works.
+# Rights in the namespace of the operator: the Lease says which replica works where.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

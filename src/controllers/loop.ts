@@ -7,11 +7,14 @@ import type { EventRecorder } from '../kube/events.ts';
 import type { Kube, Scope } from '../kube/kube.ts';
 import type { Kind, KubeObject } from '../kube/objects.ts';
 import type { Priority } from '../kube/lanes.ts';
+import { allOpen, type Shares } from '../kube/own-shares.ts';
 import type { Pressure } from '../kube/pressure.ts';
 import { Queue } from '../kube/queue.ts';
+import { namespaceIn } from '../kube/share-table.ts';
 import { countedIn, nothingSpent, type Spending } from '../kube/spending.ts';
 import { onceUntilItChanges, whyFields, type Logger } from '../process/log.ts';
 import type { Metrics } from '../process/metrics.ts';
+import { ParkedKeys } from './parked-keys.ts';
 
 /** What every controller works with. */
 export interface ControllerOptions {
@@ -21,6 +24,8 @@ export interface ControllerOptions {
   readonly writer: Kube;
   /** The namespaces to watch. Empty: all. */
   readonly namespaces: readonly string[];
+  /** The part of these namespaces that this replica works in. Default: all. */
+  readonly shares?: Shares;
   /** Whether this operator works in the namespace, and not another one. */
   readonly worksIn: (namespace: string) => Promise<boolean>;
   /** Throws when a Lease is about to pass to another replica or operator. */
@@ -35,6 +40,8 @@ export interface Controller {
   readonly stuck: () => string | undefined;
   /** Which necessary permission is missing, for the readiness probe. Undefined: all are there. */
   readonly denied: () => string | undefined;
+  /** Whether silence can be trusted: every watch is open and was heard lately. */
+  readonly isWatching: () => boolean;
   /** Resolves when the running passes have ended. */
   readonly stop: () => Promise<void>;
 }
@@ -42,6 +49,7 @@ export interface Controller {
 export interface LoopOptions {
   /** What a key names, in logs and metrics. */
   readonly subject: 'cluster' | 'operation' | 'snapshot' | 'schedule' | 'certificates' | 'history' | 'user';
+  /** The first one is of the objects that the keys name. */
   readonly watches: readonly Watched[];
   /** A watched object changed. Calls `enqueue` for each object that needs a pass. */
   readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
@@ -49,6 +57,8 @@ export interface LoopOptions {
   readonly onGap?: () => void;
   /** The Lease of the namespace cannot be written, so there is no pass over this object. */
   readonly onRefused?: (key: string, error: unknown) => void;
+  /** Another replica can work on this object now: the controller forgets it, and removes its metrics. */
+  readonly onLeft?: (key: string) => void;
   /** One pass over the object with this key, `namespace/name`. A throw lets the key back off. */
   readonly pass: (key: string) => Promise<void>;
   /** Passes at the same time, for each priority. The low one has a quarter of them. Default: 4. */
@@ -64,8 +74,6 @@ export interface Loop extends Controller {
   readonly later: (key: string, ms: number) => void;
   /** How many objects have a pass now or later. */
   readonly size: () => number;
-  /** Whether silence can be trusted: every watch is open and was heard lately. */
-  readonly isWatching: () => boolean;
 }
 
 /** Longer than all deadlines of a pass together. */
@@ -95,7 +103,7 @@ async function isOurs(
   onRefused: LoopOptions['onRefused'],
 ): Promise<boolean> {
   try {
-    return await worksIn(key.split('/', 1)[0] ?? '');
+    return await worksIn(namespaceIn(key));
   } catch (error) {
     onRefused?.(key, error);
     throw error;
@@ -104,7 +112,7 @@ async function isOurs(
 
 const usual = (): Priority => 'usual';
 
-function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: LoopOptions): Queue {
+function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: LoopOptions, parked: ParkedKeys): Queue {
   const { subject, onRefused, pass, workers = 4, backOff, priorityOf = usual } = options;
   const spent = new Map<string, Spending>();
   async function run(key: string): Promise<void> {
@@ -116,7 +124,7 @@ function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: Lo
     run(key) {
       const spending = nothingSpent();
       spent.set(key, spending);
-      return countedIn(spending, () => run(key));
+      return parked.run(key, () => countedIn(spending, () => run(key)));
     },
     workers(priority) {
       const all = priority === 'low' ? Math.ceil(workers / 4) : workers;
@@ -139,16 +147,23 @@ function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: Lo
 }
 
 export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop {
-  const { kube, events, log } = shared;
-  const { subject, watches, onChange, onGap = () => undefined } = options;
+  const { kube, events, log, shares = allOpen } = shared;
+  const { subject, watches, onChange, onLeft, onGap = () => undefined } = options;
   const stopping = new AbortController();
   const isNews = onceUntilItChanges(monotonicClock);
-  const queue = queueOf(shared, options);
+  const enqueue = (key: string): void => {
+    if (parked.admits(key)) queue.enqueue(key);
+  };
+  const parked = new ParkedKeys({ shares, clock: monotonicClock, enqueue, onLeft });
+  const queue = queueOf(shared, options, parked);
   const watcher = new Watcher({
     kube,
     clock: monotonicClock,
     watches,
-    onChange,
+    onChange(kind, object, change) {
+      if (kind === watches[0]?.kind) parked.note(keyOf(object), change);
+      onChange(kind, object, change);
+    },
     onGap,
     onError({ kind }, error) {
       if (isNews(kind, String(error))) log.info({ kind, ...whyFields(error) }, 'watch broke, trying again');
@@ -156,7 +171,7 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop
   });
   const watching = watcher.run(stopping.signal);
   return {
-    enqueue: (key) => queue.enqueue(key),
+    enqueue,
     later: (key, ms) => queue.later(key, ms),
     size: () => queue.size(),
     isWatching: () => watcher.alive(),

@@ -32,6 +32,8 @@ export interface KubeClient extends Kube {
   readonly pressure: Pressure;
   /** The same server and connections, with tighter limits. */
   within(limits: Limits): Kube;
+  /** The next list of each kind is consistent, so it has the last writes of another replica. */
+  catchUp(): void;
   /** Closes the connections. Running calls fail. */
   close(): void;
 }
@@ -48,7 +50,12 @@ export async function createKube(options: KubeOptions): Promise<KubeClient> {
   const versions = new KnownVersions();
   const pressure = new Pressure(monotonicClock);
   const client = (limits: Limits) => new Client({ connection, versions, pressure }, limits, options);
-  return Object.assign(client({}), { pressure, within: client, close: () => connection.close() });
+  return Object.assign(client({}), {
+    pressure,
+    within: client,
+    catchUp: () => versions.forgetAll(),
+    close: () => connection.close(),
+  });
 }
 
 interface Shared {

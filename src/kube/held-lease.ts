@@ -1,8 +1,9 @@
 // One Lease, taken and renewed for one holder. Only the own clock counts, so other clocks can be wrong.
 import { KubeError } from '../errors.ts';
+import { withoutUndefined } from '../values/without-undefined.ts';
 import { orAbsent } from './absent.ts';
 import type { Clock } from './clock.ts';
-import type { Kube } from './kube.ts';
+import type { Kube, Patch } from './kube.ts';
 import { leases, type Lease } from './objects.ts';
 
 export interface HeldLeaseOptions {
@@ -17,6 +18,9 @@ export interface HeldLeaseOptions {
   /** The time of day for the Lease. Renewals only need different times. */
   readonly now?: (() => Date) | undefined;
 }
+
+/** A null removes the annotation. */
+type Annotations = Readonly<Record<string, string | null>>;
 
 /** The note of the last holder, after the time of its last renewal. */
 const noteAnnotation = 'etcdoperator.dev/note';
@@ -37,39 +41,59 @@ export class HeldLease {
     return this.#seen?.lease.spec?.holderIdentity;
   }
 
-  /** Takes a free Lease, or renews our own. Resolves to the time when the renewal was sent, or to undefined if another holds the Lease. */
-  async renew(): Promise<number | undefined> {
-    const renewedAt = this.holder() === this.#options.identity ? await this.#renewAsSeen() : undefined;
-    if (renewedAt !== undefined) return renewedAt;
-    const lease = await this.#read();
-    return lease === undefined || this.#mayTake(lease) ? this.#write(lease) : undefined;
+  /** The Lease as last read or written. */
+  seen(): Lease | undefined {
+    return this.#seen?.lease;
   }
 
-  /** Others can take the Lease at once. `note`: for the next holder. */
-  async release(note?: string): Promise<void> {
-    const lease = this.#seen?.lease;
-    if (lease === undefined) return;
+  /**
+   * Takes a free Lease, or renews our own. Resolves to the time when the renewal was sent, or to undefined if another holds the Lease.
+   * `askedMs`: others wait this long, if that is longer than usual.
+   */
+  async renew(askedMs?: number): Promise<number | undefined> {
+    const renewedAt = this.holder() === this.#options.identity ? await this.#renewAsSeen(askedMs) : undefined;
+    if (renewedAt !== undefined) return renewedAt;
+    const lease = await this.read();
+    return lease === undefined || this.#mayTake(lease) ? this.#write(lease, askedMs) : undefined;
+  }
+
+  async read(): Promise<Lease | undefined> {
     const { kube, namespace, name } = this.#options;
-    const { metadata, spec } = stateOf(lease, { ...lease.spec, holderIdentity: '' });
-    const annotations = note === undefined ? {} : { [noteAnnotation]: `${renewalOf(lease)} ${note}` };
-    this.#see(await kube.patch(leases, { namespace, name }, { metadata: { ...metadata, annotations }, spec }));
+    const lease = await orAbsent(kube.get(leases, { namespace, name }));
+    return lease && this.#see(lease);
+  }
+
+  /** Renews the Lease for whoever holds it, whatever others have written since. Undefined if the Lease does not exist. */
+  touch(annotations: Annotations): Promise<Lease | undefined> {
+    return orAbsent(this.#patch({ metadata: { annotations }, spec: { renewTime: this.#time() } }));
+  }
+
+  /** Fails if the Lease has changed since it was seen. */
+  change(annotations: Annotations, holder: string): Promise<Lease> {
+    const lease = this.seen() ?? {};
+    return this.#patch(stateOf(lease, this.#renewed(lease, holder), annotations));
+  }
+
+  /** Others can take the Lease at once. `note`: for the next holder. Fails if the Lease has changed since it was seen. */
+  async release(annotations: Annotations, note: string | undefined): Promise<void> {
+    const lease = this.seen() ?? {};
+    const noted = note === undefined ? {} : { [noteAnnotation]: `${renewalOf(lease)} ${note}` };
+    await this.#patch(stateOf(lease, { holderIdentity: '' }, { ...annotations, ...noted }));
+  }
+
+  async #patch(patch: Patch): Promise<Lease> {
+    const { kube, namespace, name } = this.#options;
+    return this.#see(await kube.patch(leases, { namespace, name }, patch));
   }
 
   /** Without a change by others, our last copy of the Lease is enough. */
-  async #renewAsSeen(): Promise<number | undefined> {
+  async #renewAsSeen(askedMs: number | undefined): Promise<number | undefined> {
     try {
-      return await this.#write(this.#seen?.lease);
+      return await this.#write(this.#seen?.lease, askedMs);
     } catch (error) {
       if (error instanceof KubeError && outdated.has(error.code)) return undefined;
       throw error;
     }
-  }
-
-  async #read(): Promise<Lease | undefined> {
-    const { kube, namespace, name } = this.#options;
-    const lease = await orAbsent(kube.get(leases, { namespace, name }));
-    if (lease !== undefined) this.#see(lease);
-    return lease;
   }
 
   #mayTake({ spec = {} }: Lease): boolean {
@@ -79,17 +103,17 @@ export class HeldLease {
     return clock.now() >= (this.#seen?.at ?? Infinity) + theirsMs;
   }
 
-  async #write(lease: Lease | undefined): Promise<number> {
-    const { kube, clock, namespace, name } = this.#options;
+  async #write(lease: Lease | undefined, askedMs: number | undefined): Promise<number> {
+    const { kube, clock, namespace, name, identity } = this.#options;
     const sentAt = clock.now();
-    const spec = this.#renewed(lease);
-    const metadata = { namespace, name };
+    const spec = this.#renewed(lease, identity, askedMs);
+    // A note is read once. Beside the next notes, it could be too much for the Lease.
+    const read = lease?.metadata?.annotations?.[noteAnnotation] === undefined ? undefined : { [noteAnnotation]: null };
     const written =
       lease === undefined
-        ? await kube.create(leases, { metadata, spec })
-        : await kube.patch(leases, metadata, stateOf(lease, spec));
-    this.#see(written);
-    if (lease?.spec?.holderIdentity !== this.#options.identity) this.note = this.#noteIn(lease, written);
+        ? this.#see(await kube.create(leases, { metadata: { namespace, name }, spec }))
+        : await this.#patch(stateOf(lease, spec, read));
+    if (lease?.spec?.holderIdentity !== identity) this.note = this.#noteIn(lease, written);
     return sentAt;
   }
 
@@ -101,19 +125,24 @@ export class HeldLease {
     return isRecent && time === renewalOf(lease) ? note : undefined;
   }
 
-  #see(lease: Lease): void {
-    if (lease.metadata?.resourceVersion === this.#seen?.lease.metadata?.resourceVersion) return;
-    this.#seen = { lease, at: this.#options.clock.now() };
+  #see(lease: Lease): Lease {
+    const isSame = lease.metadata?.resourceVersion === this.#seen?.lease.metadata?.resourceVersion;
+    if (!isSame) this.#seen = { lease, at: this.#options.clock.now() };
+    return lease;
+  }
+
+  #renewed(lease: Lease | undefined, holder: string, ms = this.#options.durationMs): NonNullable<Lease['spec']> {
+    const time = this.#time();
+    const common = { holderIdentity: holder, leaseDurationSeconds: Math.ceil(ms / 1000), renewTime: time };
+    const { holderIdentity, leaseTransitions = 0 } = lease?.spec ?? {};
+    if (holderIdentity === holder) return common;
+    return { ...common, acquireTime: time, leaseTransitions: lease === undefined ? 0 : leaseTransitions + 1 };
   }
 
   /** For people: no decision uses these times. */
-  #renewed(lease: Lease | undefined): NonNullable<Lease['spec']> {
-    const { identity, durationMs, now = () => new Date() } = this.#options;
-    const time = now().toISOString().replace('Z', '000Z');
-    const common = { holderIdentity: identity, leaseDurationSeconds: durationMs / 1000, renewTime: time };
-    const { holderIdentity, leaseTransitions = 0 } = lease?.spec ?? {};
-    if (holderIdentity === identity) return common;
-    return { ...common, acquireTime: time, leaseTransitions: lease === undefined ? 0 : leaseTransitions + 1 };
+  #time(): string {
+    const { now = () => new Date() } = this.#options;
+    return now().toISOString().replace('Z', '000Z');
   }
 }
 
@@ -125,10 +154,14 @@ function storedAt({ metadata }: Lease): number {
   return Math.max(...changes.map(({ time }) => Date.parse(time ?? '')));
 }
 
+/** Another client has written first. */
+export const isOvertaken = (error: unknown): boolean =>
+  error instanceof KubeError && (error.code === 'Conflict' || error.code === 'AlreadyExists');
+
 const outdated = new Set(['Conflict', 'NotFound']);
 
 /** A patch that fails if another client has written since. */
-function stateOf({ metadata = {} }: Lease, spec: NonNullable<Lease['spec']>): Lease {
+function stateOf({ metadata = {} }: Lease, spec: NonNullable<Lease['spec']>, annotations?: Annotations): Patch {
   const { uid, resourceVersion } = metadata;
-  return { metadata: { ...(uid && { uid }), ...(resourceVersion && { resourceVersion }) }, spec };
+  return { metadata: withoutUndefined<NonNullable<Patch['metadata']>>({ uid, resourceVersion, annotations }), spec };
 }

@@ -56,6 +56,12 @@ export class KnownVersions {
     entry.deletions += 1;
   }
 
+  /** Another process has written until a moment ago. */
+  forgetAll(): void {
+    for (const entry of this.#entries.values())
+      Object.assign(entry, { provenAt: undefined, deletions: entry.deletions + 1 });
+  }
+
   /** The cache never reaches the newest version: Kubernetes is older than 1.31, or was restored from a backup. */
   avoid(kind: Resource): void {
     this.#entry(kind).isAvoided = true;

@@ -1,12 +1,13 @@
 // Asks the operator that works in the namespace of a cluster. Its debug pages are only reachable from inside its Pod, so kubectl forwards a port.
 import { leases, type Lease } from '../kube/objects.ts';
 import { namespaceLease } from '../kube/namespace-leases.ts';
+import { ownerOf } from '../kube/share-table.ts';
 import { Complaint, KubectlFailed, type Kubectl } from './kubectl.ts';
 import { age } from './words.ts';
 
 /** What the operator says on a debug page about this cluster, `namespace/name`. */
 export async function askOperator(kubectl: Kubectl, page: '/explain' | '/observed', cluster: string): Promise<string> {
-  const { namespace, pod } = await leader(kubectl, cluster.split('/')[0] ?? '');
+  const { namespace, pod } = await replicaOf(kubectl, cluster.split('/')[0] ?? '');
   for await (const line of kubectl.lines(['port-forward', `--namespace=${namespace}`, `pod/${pod}`, `:${debugPort}`])) {
     const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
     if (address === undefined) continue;
@@ -20,13 +21,13 @@ export async function askOperator(kubectl: Kubectl, page: '/explain' | '/observe
 
 const debugPort = '8082';
 
-/** The replica that works. */
-export async function leader(kubectl: Kubectl, namespace: string) {
+/** The replica that works in the namespace. */
+export async function replicaOf(kubectl: Kubectl, namespace: string) {
   const installation = await readLease(kubectl, `${namespace}/${namespaceLease}`);
   const holder = holderOf(installation);
   const [home = ''] = holder.split('/');
   const lease = await readLease(kubectl, holder);
-  const pod = holderOf(lease).replace(/-[0-9a-f]{8}$/, '');
+  const pod = (ownerOf(lease, namespace) || holderOf(lease)).replace(/-[0-9a-f]{8}$/, '');
   const silent = Date.now() - renewedAt(lease);
   if (silent <= leaderPatienceMs) return { namespace: home, pod };
   throw new Complaint(
@@ -60,10 +61,10 @@ export interface Sign {
   readonly patienceMs: number;
 }
 
-/** The leader renews its Lease every few seconds. Another replica takes over after 15 s, and clocks differ. */
+/** Each replica renews their Lease every few seconds. Another replica takes over after 15 s, and clocks differ. */
 const leaderPatienceMs = 45_000;
-/** The Lease in a namespace is renewed with each pass over a cluster. */
-const namespacePatienceMs = 120_000;
+/** The Lease in a namespace is renewed with passes over clusters. It lasts longer where a replica has many namespaces. */
+const namespacePatienceMs = ({ spec }: Lease): number => 2_000 * Math.max(60, spec?.leaseDurationSeconds ?? 0);
 
 /**
  * When an operator was last at work in each namespace. Undefined if the user is not allowed to know that. `scope`: the options that choose the
@@ -89,7 +90,7 @@ export async function operatorsSeen(
       const renewed = leaders.get(lease.spec?.holderIdentity ?? '');
       const sign: Sign =
         renewed?.spec?.renewTime === undefined
-          ? { at: renewedAt(lease), patienceMs: namespacePatienceMs }
+          ? { at: renewedAt(lease), patienceMs: namespacePatienceMs(lease) }
           : { at: renewedAt(renewed), patienceMs: leaderPatienceMs };
       return [lease.metadata?.namespace ?? '', sign];
     }),

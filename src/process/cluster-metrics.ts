@@ -174,11 +174,6 @@ export function clusterGauges(registers: Registry[]) {
       gauges.forEach((gauge) => gauge.set(key, status));
     },
     setInaccessible: (n: number): void => inaccessible.set(n),
-    forget(): void {
-      inaccessible.reset();
-      shown.clear();
-      gauges.forEach((gauge) => gauge.forget());
-    },
   };
 }
 
@@ -200,10 +195,6 @@ function ofClusters({ name, help, labels, of }: Metric, registers: Registry[]) {
         now.map(([labels]) => labels),
       );
       if (status === undefined) series.delete(key);
-    },
-    forget(): void {
-      series.clear();
-      gauge.reset();
     },
   };
 }

@@ -52,6 +52,5 @@ export function historyGauges(registers: Registry[]) {
         else gauge.set({ namespace, name }, value / unit);
       }
     },
-    forget: (): void => gauges.forEach(({ gauge }) => gauge.reset()),
   };
 }

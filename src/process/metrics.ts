@@ -24,17 +24,16 @@ function showVersion(registers: Registry[]): void {
   gauge.set({ version: operatorVersion }, 1);
 }
 
-/** Only the replica that leads has values for objects. */
-function leaderGauges(registers: Registry[]) {
-  const leading = new Gauge(ours(registers)('leading', '1 while this replica holds the Lease.', []));
+/** Only the replica that works in a namespace has values for its objects. */
+function shareGauges(registers: Registry[]) {
+  const of = ours(registers);
+  const leading = new Gauge(of('leading', '1 while this replica holds the Lease. The others work, too.', []));
+  const shares = new Gauge(of('shares', 'Number of shares of the namespaces that this replica works in, of 240.', []));
   const [clusters, users, histories] = [clusterGauges(registers), userGauges(registers), historyGauges(registers)];
   return {
     inaccessible: clusters.setInaccessible,
-    leading(is: boolean): void {
-      leading.set(is ? 1 : 0);
-      // Otherwise old values of this replica would stand beside those of the new leader.
-      if (!is) [clusters, users, histories].forEach((gauges) => gauges.forget());
-    },
+    leading: (is: boolean): void => leading.set(is ? 1 : 0),
+    shares: (n: number): void => shares.set(n),
     cluster: clusters.set,
     history: histories.set,
     user: users.set,
@@ -69,7 +68,7 @@ export function createMetrics() {
     buckets: seconds,
   });
   showVersion(registers);
-  const leader = leaderGauges(registers);
+  const ofShares = shareGauges(registers);
   const outdated = new Gauge(
     of('outdated_crds', 'Number of CRDs of this operator that are missing, or older than this replica.', []),
   );
@@ -85,7 +84,7 @@ export function createMetrics() {
     kubeRequest: (verb: string, kind: string, took: number, code: string): void =>
       kube.observe({ verb, kind, code }, took),
     etcdCall: (call: string, took: number, code: string): void => etcd.observe({ call, code }, took),
-    ...leader,
+    ...ofShares,
     outdatedCRDs: (n: number): void => outdated.set(n),
   };
 }

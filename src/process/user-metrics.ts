@@ -39,6 +39,5 @@ export function userGauges(registers: Registry[]) {
         else gauge.set({ namespace, name }, value);
       }
     },
-    forget: (): void => gauges.forEach(({ gauge }) => gauge.reset()),
   };
 }

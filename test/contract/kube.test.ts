@@ -8,7 +8,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createKube, type KubeClient } from '../../src/kube/client.ts';
 import { monotonicClock } from '../../src/kube/clock.ts';
 import { createEventRecorder } from '../../src/kube/events.ts';
-import { lead } from '../../src/kube/lease.ts';
+import { takePart } from '../../src/kube/lease.ts';
+import { OwnShares } from '../../src/kube/own-shares.ts';
+import type { Notes } from '../../src/kube/share-table.ts';
 import { configMaps, events, services, type Kind, type KubeObject } from '../../src/kube/objects.ts';
 import { chosenKubernetes } from '../../tools/build/kubernetes.mjs';
 import { startApiserver, type Apiserver } from '../support/apiserver.ts';
@@ -60,21 +62,22 @@ test('an apply keeps each character, also those that YAML refuses or takes for l
   expect(applied.data?.['all'] === data.all).toBe(true);
 });
 
-test('of two candidates one leads, and the other follows within seconds when it stops, with a note of the first', async () => {
+test('the next replica follows the last one that has ended, with its note', async () => {
   const kube = await createKube({ kubeConfig: apiserver.kubeconfig, userAgent: 'contract' });
-  const candidate = (identity: string) => {
-    const { promise: begun, resolve } = Promise.withResolvers<string | undefined>();
-    const at = { namespace: 'default', name: 'contended' };
-    const onStarted = (_: AbortSignal, note?: string) => resolve(note);
-    return { begun, ...lead({ kube, clock: monotonicClock, ...at, identity, onStarted, note: () => 'b1 is down' }) };
+  const replica = (identity: string) => {
+    const { promise: begun, resolve } = Promise.withResolvers<Notes>();
+    const shares = new OwnShares(monotonicClock);
+    shares.listen({ opened: (_, notes) => resolve(notes) });
+    const at = { kube, clock: monotonicClock, namespace: 'default', name: 'contended', identity, shares };
+    const asked = { isAble: () => true, clustersIn: () => 0, note: () => '{"prod/shop":"b1 is down"}' };
+    const membership = takePart({ ...at, ...asked, onLeading: () => undefined, onError: () => undefined });
+    return { begun, stop: () => membership.stop() };
   };
-  const [a, b] = [candidate('a'), candidate('b')];
-  await Promise.race([a.begun, b.begun]);
-  const [first, second] = a.leads() ? [a, b] : [b, a];
-  expect(second.leads()).toBe(false);
+  const first = replica('a');
+  expect(await first.begun).toEqual({});
   await first.stop();
-  expect(await second.begun).toBe('b1 is down');
-  expect([first.leads(), second.leads()]).toEqual([false, true]);
+  const second = replica('b');
+  expect(await second.begun).toEqual({ 'prod/shop': 'b1 is down' });
   await second.stop();
   kube.close();
 }, 20_000);

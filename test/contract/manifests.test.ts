@@ -15,6 +15,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createKube } from '../../src/kube/client.ts';
 import { monotonicClock } from '../../src/kube/clock.ts';
 import { NamespaceLeases } from '../../src/kube/namespace-leases.ts';
+import { allOpen } from '../../src/kube/own-shares.ts';
 import { binaries, type Binaries } from '../../tools/build/binaries.ts';
 import { startApiserver, type Apiserver } from '../support/apiserver.ts';
 import { documents, kustomized, type Installed } from '../support/install-objects.ts';
@@ -73,7 +74,7 @@ test('a namespace that is being deleted needs no Lease', async () => {
   await api.create('/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
   await api.delete(`/api/v1/namespaces/${namespace}`);
   const kube = await createKube({ userAgent: 'test', kubeConfig: server.kubeconfig });
-  const installation = { namespaces: [], installation: 'a/b', onOther: () => undefined };
+  const installation = { namespaces: [], shares: allOpen, installation: 'a/b', onOther: () => undefined };
   const leases = new NamespaceLeases({ kube, clock: monotonicClock, ...installation });
   expect([await leases.holds(namespace), await leases.holds('no-such-namespace')]).toEqual([true, true]);
   kube.close();

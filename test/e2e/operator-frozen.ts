@@ -1,10 +1,10 @@
-// The operator that leads is stopped in the middle of its steps for longer than its Lease, another takes over and does them, and the
+// The replica that works here is stopped in the middle of its steps for longer than its Lease, another takes over and does them, and the
 // first one goes on where it was, not knowing. Whatever both had in hand is done exactly once.
 import { countBirths } from '../support/e2e/births.ts';
 import { checkMembers } from '../support/e2e/check.ts';
 import { followerOf } from '../support/e2e/etcd.ts';
 import { applyCluster, forgotten, settled } from '../support/e2e/etcdcluster.ts';
-import { aimAtLeader, otherLeads } from '../support/e2e/operator.ts';
+import { aimAtWorker, otherLeads } from '../support/e2e/operator.ts';
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
 import { announced } from '../support/e2e/steps.ts';
 import { loseClaim } from '../support/e2e/volumes.ts';
@@ -60,7 +60,7 @@ async function changeAll(trial: Trial): Promise<string> {
 }
 
 async function freezeAmid<T>(trial: Trial, change: () => Promise<T>): Promise<T> {
-  const first = await aimAtLeader(trial);
+  const first = await aimAtWorker(trial);
   const begun = announced(trial, touchy);
   begun.catch(() => undefined);
   const changed = await change();

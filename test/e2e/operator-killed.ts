@@ -8,7 +8,7 @@ import type { Scenario, Trial } from '../support/e2e/scenario.ts';
 import { storm, walk } from '../support/e2e/sizes.ts';
 import { announced } from '../support/e2e/steps.ts';
 
-/** Resolves when the operator that leads is to be killed. */
+/** Resolves when the operator is to be killed. */
 type Moment = (trial: Trial) => Promise<void>;
 
 /** By chance. A birth takes 6–8 s; a short time falls upon an operator that has just taken over. */
@@ -20,7 +20,7 @@ const within =
     await sleep(ms);
   };
 
-/** After a kill, no operator works for about 20 s. So by chance, all kills would fall upon births. */
+/** After a kill, no operator works for about 15 s. So by chance, all kills would fall upon births. */
 const amidScaling: Moment = async (trial) => {
   const reason = await announced(trial, ['AddingLearner', 'StartingLearner', 'PromotingLearner', 'RemovingVoter']);
   trial.tell(`the operator is about to do: ${reason}`);

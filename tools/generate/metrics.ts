@@ -25,12 +25,12 @@ export function metricsPage(): string {
 
 ## Clusters
 
-Only the replica that leads has these metrics. Each has the labels \`namespace\` and \`name\` of the EtcdCluster.
+Only the replica that works in the namespace has these metrics. Each has the labels \`namespace\` and \`name\` of the EtcdCluster.
 
 ${table(ofClusters, ['namespace', 'name'])}
 ## EtcdUsers
 
-Only the replica that leads has these metrics. Each has the labels \`namespace\` and \`name\` of the EtcdUser.
+Only the replica that works in the namespace has these metrics. Each has the labels \`namespace\` and \`name\` of the EtcdUser.
 
 ${table(ofUsers, ['namespace', 'name'])}
 ## The operator

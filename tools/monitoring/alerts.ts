@@ -14,7 +14,7 @@ export interface Alert {
   readonly mitigation: string;
 }
 
-/** The labels of Pods are left out, so that an alert continues when another replica of the operator leads. */
+/** The labels of Pods are left out, so that an alert continues when its namespace moves to another replica of the operator. */
 const clusters = (metric: string): string => `max by (namespace, name) (etcd_operator_cluster_${metric})`;
 
 const hibernated = `${clusters('wanted_members')} == 0`;

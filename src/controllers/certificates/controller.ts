@@ -32,6 +32,10 @@ export function startCertificates(options: CertificateOptions): Controller {
       if (spec?.clusterName !== undefined) changed(`${metadata?.namespace ?? ''}/${spec.clusterName}`);
       else if (spec?.tls !== undefined || status?.tls !== undefined) changed(keyOf(object));
     },
+    onLeft(key) {
+      between.forget(key);
+      ports.sources.last.delete(key);
+    },
     pass: (key) => between.glanceOrPass(key),
   });
   const { kube, domain, namespaces } = options;

@@ -8,10 +8,13 @@ import { labels } from '../../crd/labels.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
 import type { BackOff } from '../../kube/backoff.ts';
 import { budgets, claims, configMaps, nodes, pods, services, type KubeObject, type Pod } from '../../kube/objects.ts';
+import { allOpen, type Shares } from '../../kube/own-shares.ts';
+import { namespaceIn } from '../../kube/share-table.ts';
 import type { Change, Watched } from '../../kube/watcher.ts';
 import type { Settings } from '../../process/settings.ts';
 import type { AgentSource } from '../agent-program.ts';
 import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop, type LoopOptions } from '../loop.ts';
+import { Census } from './census.ts';
 import { Memory } from './memory.ts';
 import { memberOf } from './observe/join.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
@@ -19,20 +22,23 @@ import type { Observed } from './observed/observed.ts';
 import { Precedence } from './precedence.ts';
 import { noteIfForbidden, reconcileCluster, type Ports } from './reconcile.ts';
 import { targetOf } from './steps/step.ts';
+import { visit } from './visit.ts';
 
 export interface ClusterOptions extends ControllerOptions {
   readonly etcd: Etcd;
   readonly settings: Settings;
   readonly agents: AgentSource;
-  /** Of the last operator process. */
-  readonly note?: string | undefined;
 }
 
 export interface ClusterController extends Controller {
-  /** For the next operator process. */
+  /** The number of clusters in a share of the namespaces, whichever replica has it. */
+  readonly clustersIn: (share: number) => number;
+  /** For the next replica. */
   readonly note: () => string | undefined;
   /** The last observation of this cluster (`namespace/name`). */
   readonly observed: (key: string) => Observed | undefined;
+  /** Observes a cluster that another replica works on, and changes nothing. Undefined for all other keys. */
+  readonly visit: (key: string) => Promise<Observed | undefined>;
 }
 
 /** Shorter than a minute: after a longer break between two observations every timer begins again (assess/timers.ts). */
@@ -41,17 +47,27 @@ const backOff: BackOff = { firstMs: 250, maxMs: 30_000 };
 export function startClusters(options: ClusterOptions): ClusterController {
   const inaccessible = new Map<string, string>();
   const memory = new Memory(() => loop.isWatching());
-  memory.inherit(options.note, Date.now());
+  const { shares = allOpen } = options;
+  const census = new Census();
+  // Before the loop listens, and begins the first passes.
+  shares.listen({ opened: (_, notes) => memory.inherit(JSON.stringify(notes), Date.now()) });
   const precedence = new Precedence();
   const loop: Loop = startLoop(options, {
     subject: 'cluster',
     watches: watched(options.namespaces),
-    onChange: listener(options.etcd, { memory, precedence }, (key) => loop.enqueue(key)),
+    onChange: listener(options.etcd, { memory, precedence, census, shares }, (key) => loop.enqueue(key)),
     onGap: () => memory.noteGap(),
     onRefused: (key, error) => noteIfForbidden(ports, key, error),
-    pass(key) {
+    onLeft(key) {
+      memory.forget(key).forEach((address) => options.etcd.forget(address));
+      ports.onObservation(key, undefined);
+      ports.onAccess(key, undefined);
+    },
+    async pass(key) {
       precedence.notePass(key);
-      return reconcileCluster(ports, key);
+      await reconcileCluster(ports, key);
+      // A watch can miss a deletion.
+      census.note(key, memory.knows(key));
     },
     priorityOf: (key) => precedence.priorityOf(key),
     // Many, because passes mostly wait.
@@ -67,16 +83,22 @@ export function startClusters(options: ClusterOptions): ClusterController {
     },
     note: () => memory.note(Date.now()),
     observed: (key) => memory.observed(key),
+    clustersIn: (share) => census.clustersIn(share),
+    visit: async (key) =>
+      census.has(key) && !shares.isOpen(namespaceIn(key)) ? visit(ports.sources, memory, key) : undefined,
   };
 }
 
 interface Known {
   readonly memory: Memory;
   readonly precedence: Precedence;
+  readonly census: Census;
+  readonly shares: Shares;
 }
 
 /** Finds the clusters that a change concerns. */
-function listener(etcd: Etcd, { memory, precedence }: Known, askForPass: Loop['enqueue']): LoopOptions['onChange'] {
+function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOptions['onChange'] {
+  const { memory, precedence, census, shares } = known;
   const enqueue = (key: string, change: Change, version?: string): void => {
     if (!memory.noteChange(key, version)) return;
     // A watch that begins reports all objects as added.
@@ -99,7 +121,10 @@ function listener(etcd: Etcd, { memory, precedence }: Known, askForPass: Loop['e
     if (kind === etcdSnapshotSchedules) return memory.noteSchedule(key).forEach((each) => enqueue(each, change));
     if (!isCluster(object)) return enqueue(key, change);
     precedence.note(key, object, change);
+    census.note(key, change !== 'DELETED');
     enqueue(key, change, object.metadata?.resourceVersion);
+    // Mostly a status: the replica that works there has seen the changes so far.
+    if (!shares.isOpen(namespaceIn(key))) precedence.notePass(key);
   };
 }
 

@@ -36,6 +36,10 @@ export function startHistories(options: HistoryOptions): Controller {
       else seen.set(key, now);
       return loop.enqueue(key);
     },
+    onLeft(key) {
+      sources.last.delete(key);
+      metrics.history(key, undefined);
+    },
     pass: (key) => reconcileHistory(ports, key),
     // A log on a dead node takes until the deadline.
     workers: 16,

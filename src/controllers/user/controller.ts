@@ -68,12 +68,15 @@ const watchesOf = (namespaces: readonly string[]): readonly Watched[] =>
 export function startUsers(options: ControllerOptions): Controller {
   const { kube, namespaces, metrics } = options;
   const concerned = new Concerned();
-  /** Users that have had a pass. Another installation can work in a namespace, and has the metrics then. */
+  /** Users that have had a pass. Another replica or installation can work in a namespace, and has the metrics then. */
   const ours = new Set<string>();
-  const onGone = (key: string): void => {
+  const onLeft = (key: string): void => {
     ours.delete(key);
-    concerned.users.delete(key);
     metrics.user(key, undefined);
+  };
+  const onGone = (key: string): void => {
+    onLeft(key);
+    concerned.users.delete(key);
   };
   const sources = userSources({ kube, namespaces, onGone, now: () => Date.now() });
   const keysAfter = (object: KubeObject, change: Change): readonly string[] => {
@@ -96,6 +99,7 @@ export function startUsers(options: ControllerOptions): Controller {
     subject: 'user',
     watches: watchesOf(namespaces),
     onChange: (_, object, change) => keysAfter(object, change).forEach((key) => loop.enqueue(key)),
+    onLeft,
     pass(key) {
       const watched = concerned.users.get(key);
       ours.add(key);

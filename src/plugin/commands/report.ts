@@ -12,7 +12,7 @@ import { clusterKind, clusterOf, inNamespaceOf, keyOf, type Call, type Command }
 import { historyScreen } from '../history-screen.ts';
 import { Complaint, KubectlFailed, type Kubectl } from '../kubectl.ts';
 import { localZone } from '../moment.ts';
-import { askOperator, leader } from '../operator.ts';
+import { askOperator, replicaOf } from '../operator.ts';
 import { screen } from '../screen.ts';
 import { logsOf, recorderLogsOf, recordersOf } from './logs.ts';
 import { usersOf } from './users.ts';
@@ -90,7 +90,7 @@ async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string>
 }
 
 async function operatorLog(kubectl: Kubectl, { metadata }: EtcdCluster): Promise<string> {
-  const { namespace, pod } = await leader(kubectl, metadata?.namespace ?? '');
+  const { namespace, pod } = await replicaOf(kubectl, metadata?.namespace ?? '');
   return kubectl.read(['logs', `--namespace=${namespace}`, pod, '--tail=5000']);
 }
 

@@ -2,7 +2,7 @@
 import type { Cluster } from '../../../tools/cluster/cluster.ts';
 import { promise } from './failures.ts';
 import { nodes } from './kinds.ts';
-import { leadingNode } from './operator.ts';
+import { workingNode } from './operator.ts';
 import type { Trial } from './scenario.ts';
 import { until } from './wait.ts';
 
@@ -16,9 +16,9 @@ export async function nodeNames({ api }: Trial): Promise<string[]> {
   return (await api.list(nodes, {})).map(({ metadata }) => metadata.name).sort();
 }
 
-/** A node that may be cut off or lost: the operator that leads goes on elsewhere. */
+/** A node that may be cut off or lost: the replica that works on the trial goes on elsewhere. */
 export async function expendableNode(trial: Trial): Promise<string> {
-  const busy = [steadyNode, await leadingNode(trial)];
+  const busy = [steadyNode, await workingNode(trial)];
   const free = (await nodeNames(trial)).find((name) => !busy.includes(name));
   promise(free !== undefined, `there is no node but ${busy.join(' and ')}`);
   return free;

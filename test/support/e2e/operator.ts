@@ -1,6 +1,8 @@
 // The operator as something that can be killed: without a word, at any moment, and back by its Deployment.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { Lease } from '../../../src/kube/objects.ts';
+import { ownerOf } from '../../../src/kube/share-table.ts';
 import { imageReference } from '../../../tools/build/images.ts';
 import { installOperator, type Installation } from '../../../tools/install.ts';
 import { promise } from './failures.ts';
@@ -28,10 +30,10 @@ export async function install(trial: Trial, another?: Pick<Installation, 'image'
 
 /**
  * Kills every replica at once: by SIGKILL where the nodes are ours, so that nothing is handed over, else by deleting its Pod without grace.
- * New Pods are made by the Deployment. Answers who led.
+ * New Pods are made by the Deployment. Answers who worked on the trial.
  */
 export async function killOperator(trial: Trial): Promise<string> {
-  const holder = await leader(trial);
+  const holder = await worker(trial);
   const names = await replicas(trial);
   await Promise.all(names.map((name) => kill(trial, name)));
   trial.tell(`killed the operator (${names.length} replicas)`);
@@ -51,39 +53,42 @@ async function kill({ api, local }: Trial, name: string): Promise<void> {
   await api.delete(pods, pod, { gracePeriodSeconds: 0 });
 }
 
-/** Waits until another process than this one leads: at once after a handover, else when the lease has passed. */
+/** Waits until another process than this one leads the work on the trial: at once after a handover, else within 15 s. */
 export async function otherLeads(trial: Trial, before: string): Promise<void> {
-  await until(`another operator than ${before} to lead`, async () => {
-    const holder = await leader(trial);
-    return holder === before || holder === '' ? { seen: `"${holder}" leads` } : { is: true };
+  await until(`another operator than ${before} to work here`, async () => {
+    const now = await worker(trial);
+    return now === before || now === '' ? { seen: `"${now}" works` } : { is: true };
   });
 }
 
-/** The identity of the process that leads: the name of its Pod, and eight characters of its own. */
-export async function leader({ api }: Trial): Promise<string> {
-  const { spec } = await api.get(leases, operator);
-  return spec?.holderIdentity ?? '';
-}
+export const operatorLease = ({ api }: Trial): Promise<Lease> => api.get(leases, operator);
 
-/** The Pod of the replica that leads. */
-export async function leadingPod(trial: Trial): Promise<string> {
-  return (await leader(trial)).replace(/-[0-9a-f]{8}$/, '');
-}
+/** An identity is the name of a Pod, and eight characters of the process. */
+export const podOf = (identity: string): string => identity.replace(/-[0-9a-f]{8}$/, '');
 
-export async function leadingNode(trial: Trial): Promise<string> {
-  const { spec } = await trial.api.get(pods, { namespace: operatorNamespace, name: await leadingPod(trial) });
+/** The identity of the process that works in the namespace of the trial. */
+export const worker = async (trial: Trial): Promise<string> => ownerOf(await operatorLease(trial), trial.namespace);
+
+export const workingPod = async (trial: Trial): Promise<string> => podOf(await worker(trial));
+
+/** The Pod of the replica that holds the Lease. */
+export const leadingPod = async (trial: Trial): Promise<string> =>
+  podOf((await operatorLease(trial)).spec?.holderIdentity ?? '');
+
+export async function workingNode(trial: Trial): Promise<string> {
+  const { spec } = await trial.api.get(pods, { namespace: operatorNamespace, name: await workingPod(trial) });
   return spec?.nodeName ?? '';
 }
 
 /**
- * The process that leads, to be stopped for as long as wanted, as a machine that swaps or a hypervisor that pauses would: it doesn't
+ * The process that works on the trial, to be stopped for as long as wanted, as a machine that swaps or a hypervisor that pauses would: it doesn't
  * know. Found beforehand, so that it is stopped at the very moment.
  */
-export async function aimAtLeader(trial: Trial): Promise<{ name: string; freeze(): void; thaw(): void }> {
+export async function aimAtWorker(trial: Trial): Promise<{ name: string; freeze(): void; thaw(): void }> {
   const { local } = trial;
   promise(local !== undefined, 'the nodes are not ours');
-  const name = await leader(trial);
-  const send = await local.aimAtPod({ namespace: operatorNamespace, name: await leadingPod(trial) });
+  const name = await worker(trial);
+  const send = await local.aimAtPod({ namespace: operatorNamespace, name: podOf(name) });
   return {
     name,
     freeze: () => {
@@ -98,17 +103,9 @@ export async function aimAtLeader(trial: Trial): Promise<{ name: string; freeze(
   };
 }
 
-/** A dump of what the operator last saw of a cluster, for `npm run explain`: only the replica that leads has one. Throws where none has. */
+/** A dump of what the operator last saw of a cluster, for `npm run explain`. Throws where the replica that works there has none. */
 export async function lastDump(trial: Trial, cluster: string): Promise<string> {
-  const problems: string[] = [];
-  for (const { metadata } of await trial.api.list(pods, operatorPods)) {
-    try {
-      return await askReplica(trial, metadata.name, `/observed?cluster=${trial.namespace}/${cluster}`);
-    } catch (error) {
-      problems.push(`${metadata.name}: ${String(error)}`);
-    }
-  }
-  throw new Error(`no replica has looked at it: ${problems.join('; ') || 'there is none'}`);
+  return askReplica(trial, await workingPod(trial), `/observed?cluster=${trial.namespace}/${cluster}`);
 }
 
 /** Its debug pages are served to its own Pod only, hence the way through the kubelet. Throws the text of a page that is not OK. */

@@ -1,11 +1,15 @@
 // The debug pages of the operator.
 import { describe, expect, test } from '@jest/globals';
-import { debugPages } from '../../../src/explain/debug-pages.ts';
+import { debugPages } from '../../../src/debug-pages.ts';
 import { dumpOf, readDump } from '../../../src/explain/dump.ts';
 import { explain } from '../../../src/explain/explain.ts';
 import { observed } from '../../support/observed.ts';
 
-const pages = debugPages((key) => (key === 'prod/shop' ? observed() : undefined), 'etcd-operator-system/etcd-operator');
+const clusters = {
+  observed: (key: string) => (key === 'prod/shop' ? observed() : undefined),
+  visit: (key: string) => Promise.resolve(key === 'elsewhere/shop' ? observed() : undefined),
+};
+const pages = debugPages(() => clusters, 'etcd-operator-system/etcd-operator');
 const get = async (path: string, query: string) => pages[path]?.(new URLSearchParams(query));
 
 test('/observed is a dump that explain understands', async () => {
@@ -19,12 +23,15 @@ test('/explain shows the text of `explain`', async () => {
   expect(page).toEqual({ status: 200, type: 'text/plain; charset=utf-8', body: explain(dumpOf(observed())) });
 });
 
+test('a replica also answers for a cluster of another one, and says so', async () => {
+  expect(readDump((await get('/observed', 'cluster=elsewhere/shop'))?.body ?? '')).toEqual(dumpOf(observed()));
+  const text = (await get('/explain', 'cluster=elsewhere/shop'))?.body;
+  expect(text).toContain(`${explain(dumpOf(observed()))}\nThis replica does not work on the cluster`);
+});
+
 describe.each(['/observed', '/explain'])('%s says which replica knows the cluster', (path) => {
   test.each([
-    [
-      'cluster=prod/other',
-      /^This replica has not observed a cluster prod\/other\. Only the replica that holds the Lease /,
-    ],
+    ['cluster=prod/other', /^This replica has not observed a cluster prod\/other\. The replicas that share the Lease /],
     ['', /^Name a cluster: \?cluster=NAMESPACE\/NAME\./],
   ])('"%s"', async (query, sentence) => {
     const page = await get(path, query);

@@ -1,328 +1,270 @@
-// Leader election of two replicas on the fake apiserver and one clock that stands still.
-import { afterEach, describe, expect, test } from '@jest/globals';
+// Replicas that share one Lease. Each test also checks that no two are allowed to write in one namespace.
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
-import { lead, type Leadership, type LeaseOptions } from '../../../src/kube/lease.ts';
-import { leases, type Lease } from '../../../src/kube/objects.ts';
-import { FakeClock, settle } from '../../support/fake-clock.ts';
-import { FakeKube, type FakeKubeOptions } from '../../support/fake-kube.ts';
+import { leases } from '../../../src/kube/objects.ts';
+import { ownerOf, signsIn, tableIn } from '../../../src/kube/share-table.ts';
+import { counts, cut, fast, Installation, leaseAt, type Replica } from '../../support/replicas.ts';
 
-const at = { namespace: 'system', name: 'etcd-operator' };
-const down = new KubeError('Unavailable', 'down');
-let open: { replica: Leadership; finish: () => void }[] = [];
-let clock: FakeClock;
-let first: FakeKube;
-let told: string[];
+let ours: Installation;
 
-afterEach(async () => {
-  const stopping = open.map(({ replica }) => replica.stop());
-  for (const { finish } of open) finish();
-  await clock.advance(60_000);
-  await Promise.all(stopping);
-  expect(clock.timers).toBe(0);
-  open = [];
+beforeEach(() => {
+  ours = new Installation();
 });
 
-function begin(): void {
-  clock = new FakeClock();
-  first = new FakeKube();
-  told = [];
-}
+const first = (replica: Replica): string => replica.open()[0] ?? '';
+const holder = async () => (await ours.lease()).spec?.holderIdentity;
 
-/** Its work ends with its signal, unless it is told to be slow: then with `finish`. */
-function replica(identity: string, kube: FakeKube, options: { slow?: boolean } & Partial<LeaseOptions> = {}) {
-  let signal: AbortSignal | undefined;
-  let finish = () => {};
-  const finished = new Promise<void>((resolve) => (finish = resolve));
-  const leadership = lead({
-    kube,
-    clock,
-    ...at,
-    identity,
-    random: () => 0.5,
-    now: () => new Date(clock.now()),
-    onStarted(given) {
-      signal = given;
-      told.push(`${identity} works`);
-      return options.slow === true ? finished : undefined;
-    },
-    onStopped: () => told.push(`${identity} ended`),
-    ...options,
-  });
-  open.push({ replica: leadership, finish });
-  return Object.assign(leadership, { finish, aborted: () => signal?.aborted });
-}
-
-const holder = async () => (await first.get(leases, at)).spec?.holderIdentity;
-const failWrites = (kube: FakeKube) => {
-  for (let n = 0; n < 20; n += 1) kube.fail({ verb: 'patch', error: down });
-};
-
-describe('leader election', () => {
-  test('the first takes a missing lease, the second waits while it is renewed', async () => {
-    begin();
-    const a = replica('a', first);
-    await settle();
-    const b = replica('b', first.again());
-    await clock.advance(120_000);
-    expect(told).toEqual(['a works']);
-    expect([a.leads(), b.leads()]).toEqual([true, false]);
-    expect((await first.get(leases, at)).spec).toMatchObject({ holderIdentity: 'a', leaseDurationSeconds: 15 });
+describe('replicas that come', () => {
+  test('the first works everywhere at once', async () => {
+    const a = ours.start('a');
+    await ours.advance(100);
+    expect([counts(a), a.leads, await holder()]).toEqual([[240], true, 'a']);
   });
 
-  test('renewing costs one request each 2 s, waiting too', async () => {
-    begin();
-    replica('a', first);
-    await settle();
-    const second = first.again();
-    replica('b', second);
-    await clock.advance(60_000);
-    expect(first.calls).toEqual({ get: 1, create: 1, patch: 30 });
-    expect(second.calls).toEqual({ get: 31 });
+  test('three have a third each, one of them leads, and the Lease says who works where', async () => {
+    const all = await ours.three();
+    const lease = await ours.lease();
+    expect(counts(...all)).toEqual([80, 80, 80]);
+    expect(all.map(({ leads }) => leads)).toEqual([true, false, false]);
+    expect(all.map((replica) => ownerOf(lease, first(replica)))).toEqual(['a', 'b', 'c']);
   });
 
-  test('of two at once, one wins', async () => {
-    begin();
-    replica('a', first);
-    replica('b', first.again());
-    await clock.advance(5_000);
-    expect(told).toEqual(['a works']);
+  test('of three at once, none fails', async () => {
+    const all = ['a', 'b', 'c'].map((identity) => ours.start(identity));
+    await ours.advance(20_000);
+    expect([counts(...all), all.flatMap(({ errors }) => errors)]).toEqual([[80, 80, 80], []]);
   });
 
-  test('a holder that is gone is followed 15 s after its last renewal was seen, whatever the clocks say', async () => {
-    begin();
-    const spec = { holderIdentity: 'gone', leaseDurationSeconds: 15, renewTime: '2001-01-01T00:00:00.000000Z' };
-    await first.asOther().create(leases, { metadata: at, spec });
-    const b = replica('b', first);
-    await clock.advance(14_900);
-    expect(b.leads()).toBe(false);
-    await clock.advance(1_200);
-    expect(b.leads()).toBe(true);
-    expect((await first.get(leases, at)).spec?.leaseTransitions).toBe(1);
+  test('a replica costs one request a second, and every second one is a write', async () => {
+    const [a] = await ours.three();
+    const { get = 0, patch = 0 } = a.kube.calls;
+    await ours.advance(60_000);
+    expect(a.kube.calls).toMatchObject({ get: get + 30, patch: patch + 30 });
   });
 
-  test('a holder that asks for longer is given longer', async () => {
-    begin();
-    const spec = { holderIdentity: 'gone', leaseDurationSeconds: 40 };
-    await first.asOther().create(leases, { metadata: at, spec });
-    const b = replica('b', first);
-    await clock.advance(39_000);
-    expect(b.leads()).toBe(false);
-    await clock.advance(3_000);
-    expect(b.leads()).toBe(true);
-  });
-
-  test('a leader that cannot renew stops writing before another may begin', async () => {
-    begin();
-    const a = replica('a', first);
-    await settle();
-    const b = replica('b', first.again());
-    await clock.advance(4_000);
-    failWrites(first);
-    for (let ms = 0; ms < 40_000 && !b.leads(); ms += 100) {
-      if (a.leads()) expect(a.mayWriteUntil() - clock.now()).toBeLessThanOrEqual(14_000);
-      await clock.advance(100);
-      expect(a.leads() && b.leads()).toBe(false);
-    }
-    expect(told).toEqual(['a works', 'a ended', 'b works']);
-  });
-
-  test('no write begins 10 s after the last renewal, and what began ends before 15 s', async () => {
-    begin();
-    const a = replica('a', first);
-    await settle();
-    const renewedAt = clock.now();
-    expect(a.mayWriteUntil()).toBe(renewedAt + 14_000);
-    failWrites(first);
-    await clock.advance(9_999);
-    expect(a.mayWriteUntil()).toBe(renewedAt + 14_000);
-    expect(a.aborted()).toBe(false);
-    await clock.advance(1);
-    expect(a.mayWriteUntil()).toBe(-Infinity);
-    expect(a.aborted()).toBe(true);
-  });
-
-  test('a process that was stopped for a while finds out when it asks, before any timer has fired', async () => {
-    begin();
-    const a = replica('a', first);
-    await settle();
-    clock.jump(10_000);
-    expect(a.leads()).toBe(false);
-    expect(a.aborted()).toBe(true);
-  });
-
-  test('the time of a renewal counts from when it was sent', async () => {
-    begin();
-    const slow = Object.assign(new FakeKube(), {});
-    const create = slow.create.bind(slow);
-    slow.create = async (kind, object) => {
-      const created = await create(kind, object);
-      clock.jump(3_000);
-      return created;
-    };
-    const a = replica('a', slow);
-    await settle();
-    expect(a.mayWriteUntil()).toBe(clock.now() + 11_000);
-  });
-
-  test('one that lost it ends its work before it tries again', async () => {
-    begin();
-    const a = replica('a', first, { slow: true });
-    await settle();
-    failWrites(first);
-    await clock.advance(60_000);
-    expect(told).toEqual(['a works']);
-    a.finish();
-    await clock.advance(60_000);
-    expect(told.slice(0, 3)).toEqual(['a works', 'a ended', 'a works']);
-  });
-
-  test('one that is robbed stops at its next renewal', async () => {
-    begin();
-    const a = replica('a', first);
-    await settle();
-    const theft: Lease = { spec: { holderIdentity: 'thief' } };
-    await first.asOther().patch(leases, at, theft);
-    await clock.advance(2_000);
-    expect(a.leads()).toBe(false);
-    expect(await holder()).toBe('thief');
-  });
-
-  test('a renewal whose answer was lost, or a lease that somebody labelled, costs nothing', async () => {
-    begin();
-    const a = replica('a', first);
-    await settle();
-    first.fail({ verb: 'patch', error: new KubeError('Timeout', 'no answer'), happens: true });
-    await clock.advance(4_000);
-    await first.asOther().patch(leases, at, { metadata: { labels: { a: 'b' } } });
-    await clock.advance(2_000);
-    expect(a.leads()).toBe(true);
-    expect(told).toEqual(['a works']);
-  });
-
-  test('a deleted lease is made again', async () => {
-    begin();
-    const a = replica('a', first);
-    await settle();
-    first.asOther().remove(leases, at);
-    await clock.advance(2_000);
-    expect(a.leads()).toBe(true);
-    expect(await holder()).toBe('a');
-  });
-
-  test('on stop the work ends first, renewed until then; the lease is given back and the other begins at once', async () => {
-    begin();
-    const a = replica('a', first, { slow: true });
-    await settle();
-    const b = replica('b', first.again());
-    await clock.advance(4_000);
-    let stopped = false;
-    void a.stop().then(() => (stopped = true));
-    await clock.advance(30_000);
-    expect([a.aborted(), a.leads(), stopped, b.leads()]).toEqual([true, true, false, false]);
-    a.finish();
-    await settle();
-    expect([stopped, await holder()]).toEqual([true, '']);
-    await clock.advance(2_000);
-    expect(told).toEqual(['a works', 'a ended', 'b works']);
-  });
-
-  describe('the next leader gets the note of the last one', () => {
-    /** The API server notes when the spec has changed, by its own clock. */
-    const options: FakeKubeOptions = {
-      admit: (_, item) => {
-        const time = new Date(clock.now()).toISOString();
-        const managedFields = [
-          { time, fieldsV1: { 'f:spec': {} } },
-          { time: '2030-01-01T00:00:00Z', fieldsV1: {} },
-        ];
-        return { ...item, metadata: { ...item.metadata, managedFields } };
-      },
-    };
-
-    /** What the second leader gets when it begins this long after the first. */
-    async function noteAfter(ms: number, between: () => Promise<unknown> = async () => undefined) {
-      begin();
-      first = new FakeKube(options);
-      const a = replica('a', first, { note: () => 'b1 is down' });
-      await clock.advance(5_000);
-      await a.stop();
-      await clock.advance(ms);
-      await between();
-      const notes: unknown[] = [];
-      replica('b', first.again(options), { onStarted: (_, note) => void notes.push(note) });
-      await settle();
-      return notes;
-    }
-
-    test.each([
-      ['within 15 s', 15_000, 'b1 is down'],
-      ['and not later', 16_000, undefined],
-    ])('%s', async (_, ms, note) => {
-      expect(await noteAfter(ms)).toEqual([note]);
-    });
-
-    test('and not of an earlier one, if the last one made no note', async () => {
-      const older = async () => {
-        const c = replica('c', first.again(options));
-        await clock.advance(3_000);
-        await c.stop();
-      };
-      expect(await noteAfter(1_000, older)).toEqual([undefined]);
-    });
-  });
-
-  test('one that is stopped while it takes the lease gives it back', async () => {
-    begin();
-    let answer = () => {};
-    const answered = new Promise<void>((resolve) => (answer = resolve));
-    const create = first.create.bind(first);
-    first.create = (kind, object) => answered.then(() => create(kind, object));
-    const a = replica('a', first);
-    await settle();
-    const stopped = a.stop();
-    answer();
-    await settle();
-    expect(told).toEqual(['a works', 'a ended']);
-    await stopped;
-    expect(await holder()).toBe('');
-  });
-
-  test('one that waits stops at once', async () => {
-    begin();
-    replica('a', first);
-    await settle();
-    const b = replica('b', first.again());
-    await settle();
-    await b.stop();
-    expect(await holder()).toBe('a');
+  test('a replica that replaces another one gets its shares, and nothing else moves', async () => {
+    const [a, b, c] = await ours.three();
+    const before = [a.open(), b.open(), c.open()];
+    const d = ours.start('d');
+    await ours.advance(5_000);
+    a.stop();
+    await ours.advance(5_000);
+    b.freeze();
+    const e = ours.start('e');
+    await ours.advance(40_000);
+    expect([d.open(), e.open(), c.open()]).toEqual(before);
   });
 
   test('a namespace that is missing is told with what to do', async () => {
-    begin();
-    const errors: unknown[] = [];
-    first.fail({ verb: 'create', error: new KubeError('NotFound', 'create Lease: namespaces "system" not found') });
-    replica('a', first, { onError: (error) => errors.push(error) });
-    await settle();
-    expect(errors).toEqual([
-      new KubeError(
-        'NotFound',
-        'create Lease: namespaces "system" not found; create the namespace system, or name one that exists by --lease-namespace',
-      ),
-    ]);
+    const a = ours.start('a');
+    a.kube.fail({ verb: 'create', error: new KubeError('NotFound', 'create Lease: namespaces "system" not found') });
+    await ours.advance(100);
+    expect(String(a.errors)).toContain('not found; create the namespace system, or name one that exists by --lease-');
+  });
+});
+
+describe('a replica that ends', () => {
+  test('hands over within a second, also the Lease', async () => {
+    const [a, b, c] = await ours.three();
+    a.stop();
+    await ours.advance(1_000);
+    expect([a.hasEnded, counts(a, b, c)]).toEqual([true, [0, 120, 120]]);
+    expect([b.leads, await holder()]).toEqual([true, 'b']);
+    expect(signsIn(await ours.lease())).toHaveLength(2);
   });
 
-  test('work that fails gives the lease back, and is tried again after a while', async () => {
-    begin();
-    const errors: unknown[] = [];
-    const onStarted = () => {
-      told.push('begins');
-      throw new Error('broken');
-    };
-    replica('a', first, { onStarted, onError: (error) => errors.push(error) });
-    await settle();
-    expect([told, await holder()]).toEqual([['begins', 'a ended'], '']);
-    await clock.advance(2_000);
-    expect(told).toEqual(['begins', 'a ended', 'begins', 'a ended']);
-    expect(errors).toHaveLength(2);
+  test('keeps a share until its pass has ended, and hands over all others', async () => {
+    const [a, b] = await ours.two();
+    const busy = first(a);
+    a.pass(busy, 30_000);
+    a.stop();
+    await ours.advance(29_000);
+    expect([a.hasEnded, a.writesIn(busy), counts(a, b)]).toEqual([false, true, [0, 239]]);
+    await ours.advance(2_200);
+    expect([a.hasEnded, counts(b)]).toEqual([true, [240]]);
   });
+
+  test('as the last one releases the Lease', async () => {
+    const [a, b] = await ours.two();
+    a.stop();
+    b.stop();
+    await ours.advance(1_000);
+    expect([a.hasEnded, b.hasEnded, await holder()]).toEqual([true, true, '']);
+    expect((await ours.lease()).metadata?.annotations ?? {}).toEqual({});
+  });
+
+  test('while it takes the Lease gives it back', async () => {
+    ours.start('a').stop();
+    await ours.advance(100);
+    expect(await holder()).toBe('');
+  });
+
+  test('does not wait for an API server that is away', async () => {
+    const [a] = await ours.two();
+    a.line = cut;
+    a.stop();
+    await ours.advance(4_100);
+    expect(a.hasEnded).toBe(true);
+  });
+});
+
+describe('a replica that falls silent', () => {
+  test.each([0, 300, 700, 1_100, 1_500, 1_700, 1_900])('is replaced within 15 s, killed after %d ms', async (ms) => {
+    const [a, b, c] = await ours.three();
+    await ours.advance(ms);
+    a.freeze();
+    await ours.advance(14_500);
+    expect([counts(b, c), b.leads !== c.leads]).toEqual([[120, 120], true]);
+  });
+
+  test('is replaced by its own restart, whatever the clocks say', async () => {
+    ours.start('a');
+    await ours.advance(5_000);
+    ours.replicas[0]?.freeze();
+    await ours.server.asOther().patch(leases, leaseAt, { spec: { renewTime: '2001-01-01T00:00:00.000000Z' } });
+    const again = ours.start('again');
+    await ours.advance(12_900);
+    expect(counts(again)).toEqual([0]);
+    await ours.advance(400);
+    expect(counts(again)).toEqual([240]);
+  });
+
+  test('because it is cut off stops writing before another begins, and works again later', async () => {
+    const [a, b] = await ours.two();
+    a.line = cut;
+    await ours.advance(15_000);
+    expect([counts(a, b), a.shares.size(), a.leads]).toEqual([[0, 240], 0, false]);
+    a.line = fast;
+    await ours.advance(25_000);
+    expect(counts(a, b)).toEqual([120, 120]);
+  });
+
+  test('counts its time from when its sign was sent', async () => {
+    const [a, b] = await ours.two();
+    a.line = () => {
+      a.line = cut;
+      return [0, 3_900];
+    };
+    a.isAble = false;
+    b.isAble = false;
+    await ours.advance(20_000);
+    expect(counts(a, b)).toEqual([0, 240]);
+  });
+
+  test('never writes again in a pass that began before it was frozen', async () => {
+    const a = ours.start('a');
+    await ours.advance(1_000);
+    const busy = first(a);
+    a.pass(busy, 40_000);
+    a.freeze(20_000);
+    await ours.advance(25_000);
+    expect([a.writesIn(busy), counts(a)]).toEqual([false, [239]]);
+    await ours.advance(17_000);
+    expect(counts(a)).toEqual([240]);
+  });
+
+  test('because the API server is away for all keeps its shares', async () => {
+    const all = await ours.three();
+    const before = all.map((replica) => replica.open());
+    for (const replica of all) replica.line = cut;
+    await ours.advance(60_000);
+    for (const replica of all) {
+      replica.line = fast;
+      await ours.advance(2_000);
+    }
+    await ours.advance(5_000);
+    expect(all.map((replica) => replica.open())).toEqual(before);
+  });
+});
+
+describe('a replica that lives, and is unable to work', () => {
+  test('gives its shares away, and gets some again later', async () => {
+    const [a, b] = await ours.two();
+    b.isAble = false;
+    await ours.advance(2_000);
+    expect(counts(a, b)).toEqual([240, 0]);
+    b.isAble = true;
+    await ours.advance(3_000);
+    expect(counts(a, b)).toEqual([120, 120]);
+  });
+
+  test('does not take back what it has tried to give away, while that change can still arrive', async () => {
+    const [a, b] = await ours.two();
+    b.line = (isChange) => {
+      if (!isChange) return [0, 0];
+      b.isAble = true;
+      b.line = fast;
+      return [5_500, 0];
+    };
+    b.isAble = false;
+    await ours.advance(20_000);
+    expect(counts(a, b)).toEqual([120, 120]);
+  });
+});
+
+describe('what a replica has seen', () => {
+  const notesOf = (...replicas: readonly Replica[]) =>
+    replicas.map((replica) => (replica.note = { [`${first(replica)}/etcd`]: { down: 7 } }));
+
+  test('goes on with its share, and then leaves the Lease', async () => {
+    const [a, b] = await ours.two();
+    const notes = notesOf(a);
+    a.stop();
+    await ours.advance(1_100);
+    expect([b.inherited, tableIn(await ours.lease())?.notes]).toEqual([notes, {}]);
+  });
+
+  test('does not count for a replica that was out of touch', async () => {
+    const [a, b] = await ours.two();
+    notesOf(a);
+    b.freeze(60_000);
+    a.stop();
+    await ours.advance(62_000);
+    expect([counts(b), b.inherited]).toEqual([[240], []]);
+  });
+
+  test.each([
+    ['counts for 15 s after all have ended', 14_000, 1],
+    ['and not later', 16_000, 0],
+  ])('%s', async (_, ms, times) => {
+    const [a, b] = await ours.two();
+    const [ofA, ofB] = notesOf(a, b);
+    a.pass(first(a), 500);
+    b.pass(first(b), 700);
+    a.stop();
+    b.stop();
+    await ours.advance(1_000 + ms);
+    const c = ours.start('c');
+    await ours.advance(100);
+    expect(c.inherited).toEqual([{ ...ofA, ...ofB }].slice(0, times));
+  });
+
+  test('does not count after another holder has renewed the Lease', async () => {
+    const [a, b] = await ours.two();
+    a.stop();
+    await ours.advance(2_000);
+    notesOf(b);
+    b.stop();
+    await ours.advance(100);
+    await ours.server.asOther().patch(leases, leaseAt, { spec: { renewTime: '2001-01-01T00:00:00.000000Z' } });
+    const c = ours.start('c');
+    await ours.advance(100);
+    expect([counts(c), c.inherited]).toEqual([[240], []]);
+  });
+
+  test('holds up no share if it is too much for the Lease', async () => {
+    const [a, b] = await ours.two();
+    a.note = { [`${first(a)}/etcd`]: 'x'.repeat(250_000) };
+    a.stop();
+    await ours.advance(1_100);
+    expect([counts(b), b.inherited]).toEqual([[240], []]);
+  });
+});
+
+test('a Lease that somebody has deleted is made again, after a replica that is cut off has stopped', async () => {
+  const [a, b] = await ours.two();
+  b.line = cut;
+  ours.server.asOther().remove(leases, leaseAt);
+  await ours.advance(14_500);
+  expect(counts(a, b)).toEqual([240, 0]);
 });

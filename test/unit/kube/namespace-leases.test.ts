@@ -3,6 +3,8 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { everywhere, NamespaceLeases, namespaceLease } from '../../../src/kube/namespace-leases.ts';
 import { leases } from '../../../src/kube/objects.ts';
+import { allOpen, OwnShares } from '../../../src/kube/own-shares.ts';
+import { shareOf } from '../../../src/kube/share-table.ts';
 import { FakeClock, settle } from '../../support/fake-clock.ts';
 import { FakeKube } from '../../support/fake-kube.ts';
 
@@ -18,13 +20,14 @@ beforeEach(() => {
 afterEach(() => stopping.abort());
 
 /** An installation that runs: `signal` stops it. */
-async function installed(name: string, namespaces: readonly string[], signal = stopping.signal) {
+async function installed(name: string, namespaces: readonly string[], signal = stopping.signal, shares = allOpen) {
   const others: string[] = [];
   const kube = server.again();
   const leased = new NamespaceLeases({
     kube,
     clock,
     namespaces,
+    shares,
     installation: `${name}/etcd-operator`,
     onOther: (why) => others.push(why),
     now: () => new Date(clock.now()),
@@ -88,7 +91,7 @@ describe('two installations', () => {
   });
 });
 
-test('the next leader of the same installation works at once', async () => {
+test('the next replica of the same installation works at once', async () => {
   const before = await installed('one', []);
   expect(await before.holds('a')).toBe(true);
   expect(await (await installed('one', [])).holds('a')).toBe(true);
@@ -101,6 +104,35 @@ test('a Lease is renewed each 30 s, however many passes there are', async () => 
     await clock.advance(1_000);
   }
   expect(leased.kube.writes.length).toBeLessThanOrEqual(3);
+});
+
+test('replicas that begin together all work', async () => {
+  const all = await Promise.all([installed('one', []), installed('one', []), installed('one', [])]);
+  expect(all.map((leased) => leased.trouble())).toEqual([undefined, undefined, undefined]);
+});
+
+test('a replica holds only the namespaces of its shares, from the moment when it gets them', async () => {
+  const shares = new OwnShares(clock);
+  const leased = await installed('one', ['a', 'b'], stopping.signal, shares);
+  shares.keepUntil(clock.now() + 10_000);
+  shares.follow([shareOf('b')], () => true, {});
+  await settle();
+  expect(leased.kube.writes.map(({ name }) => name)).toEqual([`b/${namespaceLease}`]);
+});
+
+test('with many namespaces, a replica renews five Leases a second, and others wait for two renewals', async () => {
+  const leased = await installed('one', []);
+  const all = Array.from({ length: 300 }, (_, n) => `n${String(n)}`);
+  const passes = async (seconds: number) => {
+    for (let s = 0; s < seconds; s += 10) {
+      await Promise.all(all.map((namespace) => leased.holds(namespace)));
+      await clock.advance(10_000);
+    }
+    return leased.kube.writes.filter(({ name }) => name.endsWith(namespaceLease)).length;
+  };
+  expect(await passes(120)).toBe(600);
+  const { spec } = await server.get(leases, { namespace: 'n0', name: namespaceLease });
+  expect(spec?.leaseDurationSeconds).toBe(120);
 });
 
 test('without an answer the pass fails, and the next one asks again', async () => {

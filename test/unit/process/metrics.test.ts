@@ -95,16 +95,6 @@ describe('the metrics of a cluster', () => {
     metrics.cluster('ns/a', status);
     expect(await all(metrics)).toContain('name="a"');
   });
-
-  test('disappear with the Lease, and come back with it: only the leader reports clusters', async () => {
-    const metrics = createMetrics();
-    metrics.cluster('ns/a', status);
-    metrics.leading(false);
-    expect(await all(metrics)).not.toContain('name="a"');
-    metrics.leading(true);
-    metrics.cluster('ns/a', status);
-    expect(await all(metrics)).toContain('name="a"');
-  });
 });
 
 test('there are metrics of the version, passes, steps, calls and the Lease', async () => {

@@ -13,9 +13,10 @@ import { startSnapshots } from '../../../src/controllers/snapshot/controller.ts'
 import { startUsers } from '../../../src/controllers/user/controller.ts';
 import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
 import { createEventRecorder } from '../../../src/kube/events.ts';
-import { lead } from '../../../src/kube/lease.ts';
+import { takePart } from '../../../src/kube/lease.ts';
 import { NamespaceLeases } from '../../../src/kube/namespace-leases.ts';
 import { claims, pods, services, storageClasses } from '../../../src/kube/objects.ts';
+import { OwnShares } from '../../../src/kube/own-shares.ts';
 import { InstalledCRDs } from '../../../src/process/installed-crds.ts';
 import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
@@ -232,8 +233,10 @@ async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly
     startUsers(options),
     startCertificates({ ...options, domain: 'cluster.local' }),
   ];
-  const leased = new NamespaceLeases({ kube, clock, namespaces: [], installation: 'a/b', onOther: () => undefined });
-  const leader = lead({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', onStarted: () => undefined });
+  const [shares, nothing] = [new OwnShares(clock), () => undefined];
+  const leased = new NamespaceLeases({ kube, clock, namespaces: [], shares, installation: 'a/b', onOther: nothing });
+  const asked = { isAble: () => true, clustersIn: () => 0, note: nothing, onLeading: nothing, onError: nothing };
+  const leader = takePart({ kube: home, clock, namespace: 'a', name: 'b', identity: 'c', shares, ...asked });
   const crds = new InstalledCRDs({ kube, clock, say: () => undefined, onObservation: () => undefined });
   const checking = crds.allowWork(stopping.signal);
   for (let n = 0; n < 2; n += 1) {

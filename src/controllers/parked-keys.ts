@@ -1,0 +1,73 @@
+// Each replica watches all namespaces, and makes passes only in its shares. Other keys are parked here until their share opens.
+// So a replica that gets a share lists nothing again, and knows at once which clusters are unwell.
+import type { Clock } from '../kube/clock.ts';
+import type { Among, Shares } from '../kube/own-shares.ts';
+import { namespaceIn } from '../kube/share-table.ts';
+import type { Change } from '../kube/watcher.ts';
+
+export interface ParkingOptions {
+  readonly shares: Shares;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly enqueue: (key: string) => void;
+  /** Another replica can work on this key now. Called once after its last pass. */
+  readonly onLeft: ((key: string) => void) | undefined;
+}
+
+/** Until then, the objects that belonged to a deleted one are gone too, and its last pass is over. */
+const deletedMs = 300_000;
+
+export class ParkedKeys {
+  readonly #options: ParkingOptions;
+  readonly #parked = new Set<string>();
+  /** Only with `onLeft`. */
+  readonly #admitted = new Set<string>();
+  /** When each object was deleted, the oldest first. */
+  readonly #deleted = new Map<string, number>();
+
+  constructor(options: ParkingOptions) {
+    this.#options = options;
+    options.shares.listen({ opened: (among) => this.#opened(among), left: (among) => this.#left(among) });
+  }
+
+  /** False: the key is parked. */
+  admits(key: string): boolean {
+    const isOpen = this.#options.shares.isOpen(namespaceIn(key));
+    if (!isOpen) this.#parked.add(key);
+    else if (this.#options.onLeft !== undefined) this.#admitted.add(key);
+    return isOpen;
+  }
+
+  /** Makes the pass, or parks the key. */
+  async run(key: string, pass: () => Promise<void>): Promise<void> {
+    if (this.admits(key)) await this.#options.shares.during(namespaceIn(key), pass);
+  }
+
+  /** The object that the key names has changed. */
+  note(key: string, change: Change): void {
+    this.#deleted.delete(key);
+    if (change !== 'DELETED') return;
+    const now = this.#options.clock.now();
+    this.#deleted.set(key, now);
+    for (const [old, at] of this.#deleted) {
+      if (now - at < deletedMs) return;
+      for (const keys of [this.#deleted, this.#parked, this.#admitted]) keys.delete(old);
+    }
+  }
+
+  #opened(among: Among): void {
+    for (const key of taken(this.#parked, among)) this.#options.enqueue(key);
+  }
+
+  #left(among: Among): void {
+    for (const key of taken(this.#admitted, among)) {
+      this.#parked.add(key);
+      this.#options.onLeft?.(key);
+    }
+  }
+}
+
+function taken(keys: Set<string>, among: Among): readonly string[] {
+  const found = [...keys].filter((key) => among(namespaceIn(key)));
+  for (const key of found) keys.delete(key);
+  return found;
+}
