@@ -195,7 +195,7 @@ Options
                       the figures are only printed
   --minutes N         how long the copy of standby follows (default: 60)
   --clusters N        how many clusters fleet creates (default: 300)
-  --replicas N        how many replicas share them, after one has carried all (default: 2)
+  --replicas N        how many replicas share them, after one has carried all (default: 3)
 
 Benchmarks
   create              three members from nothing

@@ -14,7 +14,7 @@ const program = fileURLToPath(new URL('fleet/process.ts', import.meta.url));
 /** The clusters stay, without a member that answers: nothing is measured after them. */
 export async function measureFleet(
   { local }: LocalGround,
-  { clusters = 300, replicas = 2 }: BenchOptions,
+  { clusters = 300, replicas = 3 }: BenchOptions,
   report: (line: string) => void,
 ): Promise<Amount[]> {
   const node = [process.execPath, '--disable-warning=ExperimentalWarning'] as const;

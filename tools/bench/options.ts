@@ -40,7 +40,7 @@ export interface BenchOptions {
   readonly minutes?: number;
   /** How many clusters `fleet` creates. Default: 300. */
   readonly clusters?: number;
-  /** How many replicas share them, after one has carried all. Default: 2. */
+  /** How many replicas share them, after one has carried all. Default: 3. */
   readonly replicas?: number;
 }
 

@@ -6,11 +6,13 @@ import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { ApiError, callsOver, type Api, type Stored } from '../../../test/support/e2e/api.ts';
 import { apiserver, pki } from '../../cluster/layout.ts';
 
+/** Each one has its own connections, and its own line of requests that wait for them. */
 export function directApi(): Api {
   const read = (file: string) => readFileSync(`${pki}/${file}`);
   const secureContext = createSecureContext({ ca: read('ca.crt'), cert: read('admin.crt'), key: read('admin.key') });
   const server = { host: apiserver.address, port: apiserver.port, secureContext };
-  const agent = new Agent({ keepAlive: true, maxSockets: 64 });
+  // The timeout closes a connection that rests, before the server does so under a request.
+  const agent = new Agent({ keepAlive: true, maxSockets: 32, timeout: 30_000 });
   return {
     ...callsOver((options) => request({ ...options, ...server }), agent),
     [Symbol.asyncDispose]: async () => agent.destroy(),
@@ -28,6 +30,15 @@ export async function follow<T extends KubeObject>(
       if (object.kind === kind.kind) tell(object, type === 'DELETED');
     }
   }
+}
+
+/** As fast as the API server takes them, but no request waits in a line until its deadline has passed. */
+export async function forAll<T>(all: readonly T[], request: (each: T) => Promise<void>): Promise<void> {
+  const left = all.values();
+  const lane = async () => {
+    for (const each of left) await request(each);
+  };
+  await Promise.all(Array.from({ length: 8 }, lane));
 }
 
 /** There already, or changed since: the watch tells of what it is now. */

@@ -37,8 +37,8 @@ export class Clusters {
 
   member(namespace: string, who: 'leader' | 'follower'): At {
     const { members = [] } = this.#statuses.get(namespace) ?? {};
-    const found = members.find(({ leader = false }) => leader === (who === 'leader'));
-    if (found === undefined) throw new Error(`the cluster in ${namespace} has no ${who}`);
+    const found = members.find(({ healthy, leader = false }) => healthy && leader === (who === 'leader'));
+    if (found === undefined) throw new Error(`the cluster in ${namespace} has no healthy ${who}`);
     return { namespace, name: found.name };
   }
 

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { makeNamespace } from '../../../test/support/e2e/namespace.ts';
 import { loseVolume } from '../harm.ts';
+import { forAll } from './api.ts';
 import type { Fleet } from './fleet.ts';
 import { numbered, size } from './layout.ts';
 import { pagesOf, requestsIn } from './replicas.ts';
@@ -19,7 +20,7 @@ const goal = { clusters: 300, seconds: 240 };
 
 export async function measureCreation(fleet: Fleet): Promise<void> {
   const { api, clusters, namespaces, note } = fleet;
-  await Promise.all([...older, ...namespaces].map((namespace) => makeNamespace(api, namespace)));
+  await forAll([...older, ...namespaces], (namespace) => makeNamespace(api, namespace));
   await Promise.all(older.map((namespace) => clusters.create(namespace)));
   await clusters.settle(older);
   await sleep(connectedMs);
@@ -36,7 +37,7 @@ async function createAll({ api, clusters, namespaces, note }: Fleet): Promise<vo
   const { length } = namespaces;
   const before = { requests: requestsIn(await pagesOf(api)), cpu: cpuSeconds() };
   const progress = setInterval(() => console.log(clusters.plans(namespaces)), progressMs);
-  const creating = Promise.all(namespaces.map((namespace) => clusters.create(namespace)));
+  const creating = forAll(namespaces, (namespace) => clusters.create(namespace));
   const [seconds] = await Promise.all([clusters.settle(namespaces), creating]);
   clearInterval(progress);
   const cpu = growthOf(before.cpu, cpuSeconds());

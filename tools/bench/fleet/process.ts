@@ -2,9 +2,10 @@
 // cluster, the number of clusters, and the number of replicas.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { attachCluster } from '../../cluster/cluster.ts';
 import { exec } from '../../cluster/exec.ts';
+import { nodes as realNodes } from '../../cluster/layout.ts';
+import { oneByOne } from '../bench.ts';
 import { lineOf, type Amount } from '../page.ts';
 import { directApi } from './api.ts';
 import { Clusters } from './clusters.ts';
@@ -16,28 +17,26 @@ import { figuresFile, nodesFor, numbered, range } from './layout.ts';
 import { Members } from './members.ts';
 import { keepNodes, makeNodes } from './nodes.ts';
 import { allowMemory, measureRest, scaleTo } from './replicas.ts';
-import { cpuSeconds, growthOf, inWords } from './usage.ts';
 import { makeStorageClass } from './volumes.ts';
 
-/** For what a creation or a new replica has stirred up to end. */
-const calmMs = 45_000;
+const steps = ['rest', 'notice', 'shares', 'kill'] as const;
 
+/** If one of the steps after the creation fails, the others still print their figures. */
 async function measure(fleet: Fleet, replicas: number): Promise<void> {
+  // The three real nodes would spend the machine on rules for Services that no simulated member uses. The rules that they have stay.
+  for (const node of realNodes) await fleet.local.signal(`kube-proxy-${node.name}`, 'SIGSTOP');
   await scaleTo(fleet, 0);
   await allowMemory(fleet);
   await scaleTo(fleet, 1);
   await measureCreation(fleet);
-  await sleep(calmMs);
-  const before = cpuSeconds();
-  await measureRest(fleet, `${fleet.namespaces.length} clusters at rest, one replica`, true);
-  console.log(`seconds of CPU: ${inWords(growthOf(before, cpuSeconds()))}`);
-  await measureNotice(fleet);
-  if (replicas > 1) {
-    await scaleTo(fleet, replicas);
-    await sleep(calmMs);
-    await measureRest(fleet, `at rest, each of ${replicas} replicas`, false);
-  }
-  await measureKill(fleet);
+  const measures = {
+    rest: () => measureRest(fleet, `${fleet.namespaces.length} clusters at rest, one replica`, true),
+    notice: () => measureNotice(fleet),
+    shares: () => scaleTo(fleet, replicas).then(() => measureRest(fleet, `at rest, each of ${replicas} replicas`, false)),
+    kill: () => measureKill(fleet),
+  };
+  const wanted = steps.filter((step) => step !== 'shares' || replicas > 1);
+  await oneByOne(wanted, console.log, (step) => measures[step]());
   await fleet.clusters.settle(fleet.namespaces);
   const violations = fleet.members.violations();
   if (violations.length > 0) throw new Error(violations.join('\n'));
@@ -48,7 +47,7 @@ const local = await attachCluster(name);
 const api = directApi();
 const nodes = nodesFor(Number(count));
 const members = new Members();
-const [kubelet, clusters] = [new Kubelet(api, members, nodes), new Clusters(api)];
+const [kubelet, clusters] = [new Kubelet(directApi(), members, nodes), new Clusters(api)];
 const namespaces = numbered('fleet-', Number(count));
 const amounts: Amount[] = [];
 
@@ -61,7 +60,7 @@ function note(amount: Amount): void {
 await exec('ip', ['route', 'add', 'local', range, 'dev', 'lo']);
 await Promise.all([makeNodes(api, nodes), makeStorageClass(api)]);
 const fleet = { api, local, members, kubelet, clusters, namespaces, note };
-await Promise.race([measure(fleet, Number(replicas)), keepNodes(api, nodes), kubelet.run(), clusters.run()]);
+await Promise.race([measure(fleet, Number(replicas)), keepNodes(directApi(), nodes), kubelet.run(), clusters.run()]);
 await writeFile(join(local.folder, figuresFile), JSON.stringify(amounts));
 // Watches and members still run.
 process.exit(0);

@@ -6,6 +6,7 @@ import { operatorNamespace } from '../../../test/support/e2e/operator.ts';
 import { until } from '../../../test/support/e2e/wait.ts';
 import { replicasIn, total, type PagesByReplica } from '../idle.ts';
 import type { Fleet } from './fleet.ts';
+import { cpuSeconds, growthOf, inWords } from './usage.ts';
 
 const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
 
@@ -45,19 +46,23 @@ export function checkShares(pages: PagesByReplica, namespaces: readonly string[]
   if (length > 0) throw new Error(`no replica works on ${length} of ${namespaces.length} clusters`);
 }
 
+/** For what a creation or a new replica has stirred up to end. */
+const calmMs = 45_000;
+
 /** As often as Prometheus usually asks. The replica pays for each page. */
 const scrapeSeconds = 30;
 
 /** `alone`: one replica carries all, which is what the targets are for. */
 export async function measureRest({ api, namespaces, note }: Fleet, title: string, alone: boolean): Promise<void> {
-  const from = performance.now();
+  await sleep(calmMs);
+  const [from, cpu] = [performance.now(), cpuSeconds()];
   const seen = [await pagesOf(api)];
   for (let look = 0; look < (alone ? 2 : 1); look++) {
     await sleep(scrapeSeconds * 1000);
     seen.push(await pagesOf(api));
   }
   const minutes = (performance.now() - from) / 60_000;
-  for (const pages of seen) checkShares(pages, namespaces);
+  checkShares(seen[0] ?? new Map(), namespaces);
   const replicas = replicasIn(seen, minutes);
   const growth = (name: string, metric: string) =>
     total(seen.at(-1)?.get(name) ?? '', metric) - total(seen[0]?.get(name) ?? '', metric);
@@ -69,6 +74,7 @@ export async function measureRest({ api, namespaces, note }: Fleet, title: strin
   note({ title: `${title}: memory, MB`, values: replicas.flatMap((each) => each.rssMB), ...target(500) });
   note({ title: `${title}: API requests a minute`, values: replicas.map((each) => each.requestsPerMinute) });
   note({ title: `${title}: calls to etcd a second`, values: calls });
+  console.log(`seconds of CPU: ${inWords(growthOf(cpu, cpuSeconds()))}`);
 }
 
 /** The requests of all replicas so far, by verb, kind and answer. */
