@@ -32,7 +32,8 @@ async function measure(fleet: Fleet, replicas: number): Promise<void> {
   const measures = {
     rest: () => measureRest(fleet, `${fleet.namespaces.length} clusters at rest, one replica`, true),
     notice: () => measureNotice(fleet),
-    shares: () => scaleTo(fleet, replicas).then(() => measureRest(fleet, `at rest, each of ${replicas} replicas`, false)),
+    shares: () =>
+      scaleTo(fleet, replicas).then(() => measureRest(fleet, `at rest, each of ${replicas} replicas`, false)),
     kill: () => measureKill(fleet),
   };
   const wanted = steps.filter((step) => step !== 'shares' || replicas > 1);
