@@ -23,6 +23,7 @@ import {
   startClients,
   switched,
   untilMove,
+  type Clients,
 } from '../support/move-in/steps.ts';
 
 type Kill = () => Promise<void>;
@@ -111,6 +112,13 @@ async function failingSwitch(trial: Trial, name: string, meanwhile?: () => Promi
   send?.('SIGCONT');
 }
 
+async function readyCopy(trial: Trial): Promise<Clients> {
+  const clients = await startClients(trial, await likeBitnami(trial));
+  await applyManifest(trial);
+  await readyToSwitch(trial);
+  return clients;
+}
+
 const takenBack: Scenario = {
   name: 'move-in-taken-back',
   level: 'full',
@@ -118,9 +126,7 @@ const takenBack: Scenario = {
   lane: 'calm',
   onlyLocal: true,
   async run(trial) {
-    const clients = await startClients(trial, await likeBitnami(trial));
-    await applyManifest(trial);
-    await readyToSwitch(trial);
+    const clients = await readyCopy(trial);
     await failingSwitch(trial, 'first');
     await keepWriting(clients);
     await readyToSwitch(trial);
@@ -150,10 +156,15 @@ const whileFollowing: Scenario = {
       trial.tell(`killed the ${name}`);
       await followsAgain(trial);
     }
-    await switched(trial, await askForSwitch(trial));
+    await switchKilledIn(trial, 'TakenOver');
     await nothingLost(trial, clients);
   },
 };
+
+async function switchKilledIn(trial: Trial, phase: StandbyPhase): Promise<void> {
+  const killIn = await aimAtAll(trial);
+  await Promise.all([killIn(phase), askForSwitch(trial).then((operation) => switched(trial, operation))]);
+}
 
 /** The status from before a kill does not count: the members must have a later write. */
 async function followsAgain(trial: Trial): Promise<void> {
@@ -169,17 +180,14 @@ const whileSwitching: Scenario = {
   lane: 'operator',
   onlyLocal: true,
   async run(trial) {
-    const clients = await startClients(trial, await likeBitnami(trial));
-    await applyManifest(trial);
-    await readyToSwitch(trial);
+    const clients = await readyCopy(trial);
     for (const phase of ['Fencing', 'TakingBack'] as const) {
       const killIn = await aimAtAll(trial);
       await failingSwitch(trial, phase.toLowerCase(), () => killIn(phase));
       await keepWriting(clients);
       await followsAgain(trial);
     }
-    const killIn = await aimAtAll(trial);
-    await Promise.all([killIn('TakingOver'), askForSwitch(trial).then((operation) => switched(trial, operation))]);
+    await switchKilledIn(trial, 'TakingOver');
     await nothingLost(trial, clients);
   },
 };
