@@ -22,6 +22,9 @@ const gatherMs = 20;
 const usersMs = 1_000;
 const compareMs = 600_000;
 
+/** A hash takes about 3 s for each GB. With some GB, no switch would end within its 10 s. */
+const largestBehindFence = 128n << 20n;
+
 export interface Fed {
   readonly copy: FedCopy;
   readonly members: Members;
@@ -141,6 +144,12 @@ export class Feeding {
         await delay(100);
       }
     });
+  }
+
+  /** Behind the fence. For much data, the last equal hash counts: each member has confirmed each revision since. */
+  async compareLast(): Promise<boolean> {
+    const { dbSizeInUse } = await this.#tools.source.use((line) => line.call().status());
+    return (dbSizeInUse > largestBehindFence && this.compared !== undefined) || this.compare();
   }
 
   /** `isLast`: as for `SourceUsers`. */

@@ -138,7 +138,7 @@ export class Switch {
       return raiseFence(line, this.#clusterID);
     }, signal);
     await whileFed(copying, feeding, bell, signal, (fed) => feeding.settle(revision, fed));
-    const [isEqual] = await Promise.all([feeding.compare(), feeding.giveUsers(true)]);
+    const [isEqual] = await Promise.all([feeding.compareLast(), feeding.giveUsers(true)]);
     if (!isEqual) throw new Trouble('SourceRefused', 'The source and the copy have compacted different revisions.');
     signal.throwIfAborted();
     this.#revision = revision;
