@@ -800,6 +800,8 @@ test/unit/cluster/loop-switch-losses.test.ts:
   - a switch is taken back also after the loss of PVCs
   - a takeover passes over a member only if its data is lost
   - after the loss of most members in a takeover, the status offers the source only if no client was let in
+test/unit/cluster/loop-switch-services.test.ts:
+  - a Service that the operator is not allowed to change stops the switch before the fence
 test/unit/cluster/rules/switch.test.ts:
   - the members do not take over if the source has accepted a write behind the fence
   - a Switch runs once, for its cluster ID, and begins within a minute or never

@@ -150,9 +150,10 @@ class Client implements Kube {
   }
 
   async patch<T extends KubeObject>(kind: Kind<T>, at: Name, patch: Patch, subresource?: Subresource): Promise<T> {
-    const path = objectPath(kind, at, { fieldManager: this.#fieldManager }, subresource);
+    const { dryRun, ...body } = patch;
+    const path = objectPath(kind, at, { fieldManager: this.#fieldManager, dryRun: dryRun && 'All' }, subresource);
     const contentType = 'application/merge-patch+json';
-    return this.#write('patch', kind, at, { method: 'PATCH', path, body: patch, contentType });
+    return this.#write('patch', kind, at, { method: 'PATCH', path, body, contentType });
   }
 
   async delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, gracePeriodSeconds?: number): Promise<void> {

@@ -45,6 +45,8 @@ export interface WatchOptions extends Scope {
 
 /** Parts of an object. A null removes the field. */
 export interface Patch {
+  /** No part of the object. The server checks the patch, also with its policies, and stores nothing. */
+  readonly dryRun?: true | undefined;
   readonly metadata?: PatchedMeta | undefined;
   readonly spec?: object | undefined;
   /** For ConfigMaps and Secrets. */

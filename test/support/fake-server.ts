@@ -120,6 +120,7 @@ export class FakeServer {
   patch(kind: AnyKind, at: Name, patch: Patch, subresource?: Subresource): Item {
     const stored = this.#find(kind, at);
     precondition(stored.item, patch.metadata ?? {});
+    if (patch.dryRun === true) return stored.item;
     return this.#overwrite(stored, frozen(mergePatch(frozen(stored.item), wire(patch))), subresource);
   }
 

@@ -1,7 +1,7 @@
 // Observations of a copy that is ready to switch, and modifiers for each stage of its switch. The source has the Pods old-0 and old-1 behind Service old.
 import type { CopyState, FeederState, SourceState, SwitchState } from '../../src/agent/standby/feed-task.ts';
 import { switchID } from '../../src/controllers/cluster/assess/switch.ts';
-import { desiredClientService } from '../../src/controllers/cluster/desired/services.ts';
+import { movedSelector } from '../../src/controllers/cluster/gates/clients.ts';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { OldCluster, OldObjects, OldPod, OldService } from '../../src/controllers/cluster/observed/old.ts';
 import type { EtcdClusterSpec } from '../../src/crd/etcdcluster.ts';
@@ -11,7 +11,7 @@ import type { StandbyPhase } from '../../src/crd/phases.ts';
 import type { SwitchStatus } from '../../src/crd/switch.ts';
 import type { ObjectMeta } from '../../src/kube/objects.ts';
 import { rfc3339 } from '../../src/values/time.ts';
-import { cluster, exampleSpec } from '../unit/desired/example.ts';
+import { cluster } from '../unit/desired/example.ts';
 import { clusterID, now, observed, pod, withStatus, type MemberModifier, type Modifier } from './observed.ts';
 import { restartSpec } from './operations.ts';
 
@@ -140,9 +140,7 @@ export function ofOurs(changes: Partial<OldCluster> = {}): Modifier {
   return (o) => oldAre(() => ({ cluster: source }))(oldPods({ owner })(oldService({ owners: [owner] })(o)));
 }
 
-export const moved = oldService({
-  selector: desiredClientService(cluster, exampleSpec().service).spec?.selector ?? {},
-});
+export const moved = oldService({ selector: movedSelector(cluster) });
 
 export const asked =
   (id = clusterID): Modifier =>

@@ -43,10 +43,16 @@ const patienceMs = switchBeginsWithinMs + 5_000;
 function notBegun({ operation, now }: ObservedOperation, { status }: EtcdCluster): OperationProgress {
   const ready = status?.conditions?.find(({ type }) => type === 'ReadyToSwitch');
   if (ready === undefined) return refused('NoStandby', 'the cluster follows no source (spec.standby)');
-  const missing = ready.status === 'True' ? '' : ` ${ready.message}`;
+  const missing = ready.status === 'True' ? refusalIn(status) : ` ${ready.message}`;
   const { startTime } = operation.status ?? {};
   if (startTime === undefined || now - milliseconds(startTime) < patienceMs)
     return inProgress('WaitingToSwitch', `The switch begins if ReadyToSwitch is True within a minute.${missing}`);
   const late = refused('NotReadyToSwitch', 'the switch could not begin within a minute. Create another operation');
-  return { ...late, message: `${late.message}${missing}` };
+  return { ...late, message: `${late.message}${missing || ' The Events of the cluster say why.'}` };
+}
+
+/** For example of the dry run of a Service. */
+function refusalIn(status: EtcdCluster['status']): string {
+  const degraded = status?.conditions?.find(({ type }) => type === 'Degraded');
+  return degraded?.status === 'True' ? ` ${degraded.message}` : '';
 }

@@ -29,6 +29,10 @@ export const switchReasons = {
     'Somebody has ended the fence, and the source has accepted writes that this cluster lacks.',
     'Read them at the source with `etcdctl watch --prefix "" --rev REVISION`, and write them again. To end the warning, remove `spec.standby`.',
   ),
+  ServiceNotMoved: row('warning')(
+    'A Service in `standby.services` does not exist, or cannot lead to the members.',
+    'Correct `standby.services` or the Service, as the message says.',
+  ),
   Replaced: person(
     'Another cluster takes over from this one, or has taken over. This cluster accepts no writes.',
     'Nothing during the switch. Afterwards, delete this EtcdCluster when you no longer need its data. To use it again, give it data with an EtcdOperation of type Restore.',

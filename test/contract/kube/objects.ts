@@ -142,6 +142,12 @@ export function objectCases(tools: Tools): void {
       });
     });
 
+    test('as a dry run changes nothing', async () => {
+      const map = await tools.makeMap();
+      await tools.kube.patch(configMaps, identity(map), { dryRun: true, data: { a: '2' } });
+      expect(await tools.kube.get(configMaps, identity(map))).toEqual(map);
+    });
+
     test('of a missing object is NotFound', async () => {
       const patch = tools.kube.patch(configMaps, tools.fresh('map'), { metadata: { labels: { a: 'b' } } });
       await expect(patch).rejects.toMatchObject({ code: 'NotFound' });

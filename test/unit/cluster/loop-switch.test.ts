@@ -55,7 +55,7 @@ async function endOf(ground: Ground, when: string) {
 }
 
 async function expectTakenOver(ground: Ground, when = ''): Promise<void> {
-  const selector = (await ground.others.get(services, { ...at, name: 'shop-client' })).spec?.selector;
+  const selector = { [labels.name]: 'etcd', [labels.cluster]: 'shop', [labels.role]: 'voter' };
   const end = { isFenced: true, isPromoted: true, violations: [], finalizers: [], gates: 3, oldPods: 0 };
   expect(await endOf(ground, when)).toEqual({ ...end, when, phase: 'TakenOver', selector });
   const names = [...(await namesIn(ground, services)), ...(await namesIn(ground, secrets))];

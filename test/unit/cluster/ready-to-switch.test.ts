@@ -47,6 +47,9 @@ test.each<[string, readonly string[], ...Modifier[]]>([
   ['a Service of this cluster', ['ServiceUnfit'], oldService({ owners: [{ ...statefulSet, uid: cluster.uid }] })],
   ['the Service of another application', ['ServiceUnfit'], oldPods({ addresses: ['10.7.7.7'] })],
   ['an EtcdCluster that is not paused', ['SourceNotPaused'], ofOurs({ isPaused: false })],
+  ['a Service that is not named', [], oldAre(() => ({ unnamed: ['other'] }))],
+  ['a Service without a selector', [], oldService({ selector: {} })],
+  ['a Deployment', ['OldPodsHaveOwner'], oldPods({ owner: { ...statefulSet, kind: 'ReplicaSet', name: 'old-5d9c7' } })],
   ['a StatefulSet', ['OldPodsHaveOwner'], oldPods({ owner: statefulSet })],
   ['clients with https', ['SchemeDiffers'], following(['old'], 'https://old:2379')],
   ['clients with http', ['SchemeDiffers'], eachMember(pod({ tls: { peer: 'Off', client: 'Require', trust: '' } }))],
@@ -109,6 +112,12 @@ test('the status names the writes of the source after the takeover, also when th
   const { plan, switch: kept } = statusIn(readyCopy(takenOver(late), noFeeder));
   expect(kept?.lateRevision).toBe(73);
   expect(plan?.also).toMatchObject([{ reason: 'SourceWroteOn', message: expect.stringContaining('71 to 73') }]);
+});
+
+test('after the takeover, a Service that cannot move is a warning', () => {
+  expect(statusIn(readyCopy(takenOver(), oldService({ type: 'Headless' }))).plan?.also).toMatchObject([
+    { reason: 'ServiceNotMoved', message: expect.stringContaining('Service old is headless') },
+  ]);
 });
 
 test('writes of the members, behind the Service that has moved, are no writes of the source', () => {

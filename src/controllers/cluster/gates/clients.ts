@@ -1,15 +1,18 @@
 // The steps that bring the clients of the source to the members, after the takeover. Pure.
 import { replacementNote } from '../../../crd/replacement.ts';
+import { labels } from '../../../crd/labels.ts';
 import { same } from '../../../values/same.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { copyMembers } from '../assess/standby.ts';
 import { canBeDeleted } from '../assess/switch.ts';
-import { desiredClientService } from '../desired/services.ts';
+import type { ClusterName } from '../desired/names.ts';
+import { memberSelector } from '../desired/services.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isEtcdCluster, type OldPod } from '../observed/old.ts';
 import type { SwitchStatus } from '../../../crd/switch.ts';
 import type { Step } from '../steps/step.ts';
+import type { MoveService } from '../steps/switch.ts';
 import { whyUnfit } from './old-objects.ts';
 
 /** The rule `roles` would first ask each member for its connections. The feeder has just compared all of them. */
@@ -24,16 +27,21 @@ export const letClientsIn = (o: Observed): readonly Step[] =>
     ];
   });
 
-/** `early`: the Services do not wait for the kubelets to call the members ready. The next move ends that. */
-export function moveServices(o: Observed, early = false): readonly Step[] {
-  const wanted = desiredClientService(clusterName(o), o.cluster.spec.service).spec?.selector ?? {};
+/** Without the UID of the cluster: an EtcdCluster that is created again has another one, and has no `standby` that could mend the selector. */
+export function movedSelector(cluster: ClusterName): Readonly<Record<string, string>> {
+  const { [labels.clusterUID]: _, ...lasting } = memberSelector(cluster);
+  return { ...lasting, [labels.role]: 'voter' };
+}
+
+export function moveServices(o: Observed, how: MoveService['how'] = 'Usual'): readonly Step[] {
+  const wanted = movedSelector(clusterName(o));
   const fit = (o.old?.services ?? []).filter((service) => whyUnfit(o, service) === undefined);
   return fit.flatMap(({ name, uid, selector, owners, isEarly }): Step[] => {
     const isOfCluster = owners.some(isEtcdCluster);
     if (same(selector, wanted) && !isOfCluster && isEarly === undefined) return [];
     const removed = Object.fromEntries(Object.keys(selector).map((label) => [label, null]));
     const staying = isOfCluster ? { owners: owners.filter((owner) => !isEtcdCluster(owner)) } : {};
-    return [{ kind: 'MoveService', name, uid, selector: { ...removed, ...wanted }, early, ...staying }];
+    return [{ kind: 'MoveService', name, uid, selector: { ...removed, ...wanted }, how, ...staying }];
   });
 }
 

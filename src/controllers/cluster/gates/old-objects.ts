@@ -67,6 +67,16 @@ export function strangers(o: Observed): readonly Obstacle[] {
   });
 }
 
+/** Clients that would stay with the source. */
+export const leftBehind = ({ old }: Observed): readonly string[] => [
+  ...(old?.unnamed ?? []).map(
+    (name) => `Service ${name} selects the old Pods, and does not move. If clients use it, add it to spec.standby.services.`,
+  ),
+  ...(old?.services ?? [])
+    .filter(({ type, selector }) => type === 'Address' && Object.keys(selector).length === 0)
+    .map(({ name }) => `If you have made EndpointSlices for Service ${name}, delete them right after the takeover.`),
+];
+
 export const podNames = (pods: readonly OldPod[]): string => listedShortly(pods.map(({ name }) => name));
 
 /** Earlier operators take the fence for a false alarm, and end it. Each operator creates deleted Pods again. */
@@ -92,6 +102,13 @@ export const ownersOf = (o: Observed, pods: readonly OldPod[]): readonly string[
   ...new Set(pods.flatMap((pod) => activeOwner(o, pod) ?? []).map(ownerName)),
 ];
 
+/** A Deployment would create its ReplicaSet again. Their names differ by the hash of the template. */
+function orphanCommand(o: Observed, owners: readonly string[]): string {
+  const deployments = owners.flatMap((owner) => /^replicaset(\/.+)-[a-z0-9]+$/.exec(owner)?.[1] ?? []);
+  const all = [...new Set(deployments.map((name) => `deployment${name}`)), ...owners];
+  return kubectl(o, `delete ${all.join(' ')} --cascade=orphan`);
+}
+
 /** The operator never deletes a Pod without a PVC, so its owner is no obstacle. */
 export function ownedPods(o: Observed): readonly Obstacle[] {
   const isSourceCluster = ({ owner }: OldPod) =>
@@ -100,14 +117,14 @@ export function ownedPods(o: Observed): readonly Obstacle[] {
   return ownersOf(o, deletable).map((owner) => ({
     reason: 'OldPodsHaveOwner',
     message: `${owner} would create the old Pods again.`,
-    action: `Just before the switch, stop Helm, Argo CD, Flux or an operator from creating it again, and run ${kubectl(o, `delete ${owner} --cascade=orphan`)}.`,
+    action: `Just before the switch, stop Helm, Argo CD, Flux or an operator from creating it again, and run ${orphanCommand(o, [owner])}.`,
   }));
 }
 
 /** What the user runs to stop these Pods for good. */
 export function howToStop(o: Observed, pods: readonly OldPod[]): string {
   const owners = ownersOf(o, pods);
-  const orphan = owners.length === 0 ? '' : `${kubectl(o, `delete ${owners.join(' ')} --cascade=orphan`)}, then `;
+  const orphan = owners.length === 0 ? '' : `${orphanCommand(o, owners)}, then `;
   const names = pods.map(({ name }) => name).join(' ');
   return `run ${orphan}${kubectl(o, `delete pod ${names} --grace-period=1`)}`;
 }

@@ -17,6 +17,7 @@ import { wantedTLS } from '../desired/tls.ts';
 import type { Observed } from '../observed/observed.ts';
 import {
   howToStop,
+  leftBehind,
   ownedPods,
   podNames,
   serviceObstacles,
@@ -197,6 +198,7 @@ export function tasksAfterwards(o: Observed): readonly string[] {
       : [
           `The operator cannot stop the source at ${listedShortly(elsewhere.toSorted())}. Stop it right after the takeover.`,
         ]),
+    ...leftBehind(o),
     ...(movesClients(o)
       ? []
       : ['No client moves by itself (spec.standby.services): give them the address in status.endpoint.']),

@@ -1,6 +1,6 @@
 // What a switch waits for. Each of these waits holds back a deletion and a pause, and lets the other rules keep the feeder and the members. Pure.
 import { etcdClusters, group } from '../../../crd/kinds.ts';
-import { annotations, labels } from '../../../crd/labels.ts';
+import { annotations, labels, switchFinalizer } from '../../../crd/labels.ts';
 import { fenceRoles } from '../../../etcd/auth.ts';
 import type { SwitchStatus } from '../../../crd/switch.ts';
 import { listedShortly } from '../../../values/sentence.ts';
@@ -41,7 +41,8 @@ const patienceMs = 20_000;
 /** The operator never connects to the source. So without a feeder, only a person can end the fence. */
 export function waitForTakeBack(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'The switch has failed, and the source possibly still accepts no writes.';
-  const action = `To end the fence yourself, run ${endFenceCommands(o)} at the source.`;
+  const free = ` Then, or if the source is gone, remove the finalizer ${switchFinalizer} from this EtcdCluster.`;
+  const action = `To end the fence yourself, run ${endFenceCommands(o)} at the source.${isBeingDeleted(o) ? free : ''}`;
   const details = { next: whyNotYet(o), action, lacks };
   return (o.now - milliseconds(startTime) < patienceMs ? wait : stalled)('TakingBack', message, details);
 }
@@ -74,9 +75,10 @@ export function waitForSource(o: Observed, note: SwitchStatus): Held {
   const held = whyNotSilent(o, note);
   const isLeftToSource = feederOn(o, note) !== undefined && !isSourceSilent(o, note);
   const isIdle = isLeftToSource && [...moveServices(o), ...stopSource(o, note)].length === 0;
-  if (!isIdle || !(isPaused(o) || isBeingDeleted(o))) return held;
+  if (!(isPaused(o) || isBeingDeleted(o))) return held;
   const next = `The ${isBeingDeleted(o) ? 'deletion' : 'pause'} waits for the end of the switch. To end the switch now, remove spec.standby.`;
-  return { ...held, next, lacks: 'everything' };
+  // In a namespace that is being deleted, no feeder comes back.
+  return isIdle ? { ...held, next, lacks: 'everything' } : { ...held, next };
 }
 
 function whyNotSilent(o: Observed, note: SwitchStatus): Held {

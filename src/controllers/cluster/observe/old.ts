@@ -3,13 +3,14 @@ import type { FeederState } from '../../../agent/standby/feed-task.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { labels } from '../../../crd/labels.ts';
+import { clientPort } from '../../../etcd/arguments.ts';
 import { orAbsent, orUnknown } from '../../../kube/absent.ts';
 import type { Kube } from '../../../kube/kube.ts';
 import { pods, services, type Pod } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isSwitchOpen } from '../assess/switch.ts';
 import type { Observed } from '../observed/observed.ts';
-import { oldCluster, oldPod, oldService, type OldCluster, type OldObjects, type OldPod } from '../observed/old.ts';
+import { oldCluster, oldPod, oldService, type OldCluster, type OldObjects, type OldPod, type OldService } from '../observed/old.ts';
 
 /** Nothing without `spec.standby`. After a complete switch, only the Services. */
 export async function observeOld(
@@ -19,14 +20,18 @@ export async function observeOld(
   if (cluster.spec.standby === undefined || standby === undefined) return {};
   const { phase, state: feeder } = standby;
   const isOver = phase === 'TakenOver' && !isSwitchOpen({ cluster });
-  const [found, all, source] = await Promise.all([
+  const [found, every, all, source] = await Promise.all([
     namedServices(kube, cluster),
+    phase === 'Following' ? allServices(kube, cluster) : [],
     isOver ? [] : (phase === 'Fencing' ? notedPods : otherPods)(kube, cluster),
     isOver ? undefined : sourceCluster(kube, cluster, feeder),
   ]);
   const old = found.filter((service) => service !== undefined).map(oldService);
   const seen = all.map((pod) => oldPod(pod, old)).filter(isOfSource(cluster, feeder));
-  return { old: withoutUndefined<OldObjects>({ services: old, pods: seen, cluster: source }) };
+  const others = every.map(oldService).filter(isUnnamed(cluster));
+  const ofSource = all.filter(({ metadata }) => seen.some(({ uid }) => uid === metadata?.uid));
+  const unnamed = [...new Set(ofSource.flatMap((pod) => oldPod(pod, others).behind))];
+  return { old: withoutUndefined<OldObjects>({ services: old, pods: seen, unnamed, cluster: source }) };
 }
 
 /** Clients wait now, and a namespace can have thousands of Pods. */
@@ -38,6 +43,17 @@ async function notedPods(kube: Kube, { metadata: { namespace = '' } = {}, status
 
 const namedServices = (kube: Kube, { metadata: { namespace = '' } = {}, spec }: EtcdCluster) =>
   Promise.all([...new Set(spec.standby?.services)].map((name) => orAbsent(kube.get(services, { namespace, name }))));
+
+const allServices = async (kube: Kube, { metadata: { namespace = '' } = {} }: EtcdCluster) =>
+  (await kube.list(services, { namespace, cached: true })).items;
+
+/** The Services of the members of an EtcdCluster have only the port for peers. */
+const isUnnamed =
+  ({ spec }: EtcdCluster) =>
+  ({ name, type, targets }: OldService): boolean =>
+    type === 'Address' &&
+    targets.some((target) => ['client', String(clientPort)].includes(target)) &&
+    spec.standby?.services?.includes(name) !== true;
 
 /** A Pod that has ended still shows its address, which another Pod can have now. */
 async function otherPods(kube: Kube, { metadata: { namespace = '', uid } = {} }: EtcdCluster): Promise<Pod[]> {

@@ -11,6 +11,8 @@ export interface OldObjects {
   readonly services: readonly OldService[];
   /** Pods in this namespace that answer as the source, that `status.switch` names, or that one of these Services selects. */
   readonly pods: readonly OldPod[];
+  /** Services that could move, select one of these Pods, and are not in `standby.services`. */
+  readonly unnamed?: readonly string[];
   /** The EtcdCluster with the cluster ID of the source. */
   readonly cluster?: OldCluster;
 }

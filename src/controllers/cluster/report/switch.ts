@@ -4,6 +4,7 @@ import type { SwitchStatus } from '../../../crd/switch.ts';
 import { lateWrites } from '../../../crd/switching.ts';
 import { isCopy } from '../assess/standby.ts';
 import { isSwitchOpen, lateRevision } from '../assess/switch.ts';
+import { serviceObstacles } from '../gates/old-objects.ts';
 import { obstaclesOf, tasksAfterwards } from '../gates/ready-to-switch.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
@@ -33,6 +34,14 @@ export function readyToSwitch(o: Observed, plan: Plan): { ReadyToSwitch?: Verdic
     ReadyToSwitch: { status: first === undefined ? 'True' : 'False', reason: first?.reason ?? 'Ready', message },
   };
 }
+
+/** After the takeover, no condition ReadyToSwitch says it. */
+export const servicesNotMoved = (o: Observed) =>
+  (o.standby?.phase === 'TakenOver' && o.old !== undefined ? serviceObstacles(o) : []).map(({ message, action }) => ({
+    reason: 'ServiceNotMoved' as const,
+    message,
+    action,
+  }));
 
 export function sourceWroteOn({ cluster: { spec, status } }: Observed) {
   const note = spec.standby && status?.switch;

@@ -10,7 +10,7 @@ import { grantWarnings } from '../gates/grants.ts';
 import { lineBreaks, unusablePasswords } from '../gates/passwords.ts';
 import { formerTenants } from '../gates/tenants.ts';
 import type { Observed } from '../observed/observed.ts';
-import { sourceWroteOn } from './switch.ts';
+import { servicesNotMoved, sourceWroteOn } from './switch.ts';
 
 export interface Warning {
   readonly reason: Reason;
@@ -20,6 +20,7 @@ export interface Warning {
 
 const checks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
   sourceWroteOn,
+  servicesNotMoved,
   formerTenants,
   grantWarnings,
   unusablePasswords,

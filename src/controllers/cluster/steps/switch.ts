@@ -11,13 +11,14 @@ import type { Owner } from '../observed/old.ts';
 import { at, pairs, type Definitions } from './definition.ts';
 import { orderFeeder, type StandbyStep } from './standby.ts';
 
-interface MoveService {
+export interface MoveService {
   readonly kind: 'MoveService';
   readonly name: string;
   readonly uid: string;
   /** A null removes a label of the old selector. */
   readonly selector: Readonly<Record<string, string | null>>;
-  readonly early: boolean;
+  /** `Early`: the Service does not wait for the kubelets to call the members ready. `Try`: a dry run of that. */
+  readonly how: 'Try' | 'Early' | 'Usual';
   /** Only for a Service of an EtcdCluster: the owners that stay. Otherwise Kubernetes would delete the Service with the source. */
   readonly owners?: readonly Owner[];
 }
@@ -39,14 +40,14 @@ export const switchSteps: Definitions<SwitchStep> = {
     target: ({ note }) => note.operation,
   },
   MoveService: {
-    execute({ kube }, o, { name, uid, selector, early, owners }) {
+    execute({ kube }, o, { name, uid, selector, how, owners }) {
       const unlabelled = { [labels.managedBy]: null, [labels.cluster]: null, [labels.clusterUID]: null };
       const released = owners && { ownerReferences: [...owners], labels: unlabelled };
-      const spec = { selector, publishNotReadyAddresses: early || null };
-      return kube.patch(services, at(o, name), { metadata: { uid, ...released }, spec });
+      const spec = { selector, publishNotReadyAddresses: how !== 'Usual' || null };
+      return kube.patch(services, at(o, name), { metadata: { uid, ...released }, spec, dryRun: how === 'Try' || undefined });
     },
-    words: ({ name, selector, early, owners }) =>
-      `${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${pairs(selector)}${early ? ', also for Pods that are not ready' : ''}`,
+    words: ({ name, selector, how, owners }) =>
+      `${how === 'Try' ? 'as a dry run, ' : ''}${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${pairs(selector)}${how === 'Usual' ? '' : ', also for Pods that are not ready'}`,
     target: ({ name }) => name,
   },
   NoteReplaced: {

@@ -49,7 +49,7 @@ const record = (phase: StandbyPhase, note: SwitchStatus): readonly [Step, Step] 
 function begin(o: Observed): Verdict | undefined {
   const task = acceptedTasks(o, 'Switch').find((each) => isDue(o, each));
   const present = task !== undefined && obstaclesOf(o).length === 0;
-  if (present !== finalizersOf(o).includes(switchFinalizer)) return setFinalizer(present);
+  if (present !== finalizersOf(o).includes(switchFinalizer)) return setFinalizer(o, present);
   if (!present) return undefined;
   const note: SwitchStatus = {
     operation: task.operation,
@@ -70,15 +70,13 @@ function isDue(o: Observed, { spec, createdAt, acceptedAt = 0 }: Task): boolean 
   return isNew && spec.clusterID === latchedClusterID(o) && o.now - acceptedAt < switchBeginsWithinMs;
 }
 
-function setFinalizer(present: boolean): Verdict {
+/** A policy that protects a Service must refuse now: after the takeover, its clients would have no cluster. */
+function setFinalizer(o: Observed, present: boolean): Verdict {
   const step: Step = { kind: 'SetFinalizer', present, finalizer: switchFinalizer };
-  return present
-    ? act(
-        'SettingFinalizer',
-        'The operator sets its finalizer: a deletion of the cluster waits for the end of the switch.',
-        [step],
-      )
-    : act('RemovingFinalizer', 'The operator removes the finalizer of the switch.', [step]);
+  if (!present) return act('RemovingFinalizer', 'The operator removes the finalizer of the switch.', [step]);
+  const message = 'The operator sets its finalizer: a deletion of the cluster waits for the end of the switch.';
+  const [first, ...rest] = [...moveServices(o, 'Try'), step];
+  return act('SettingFinalizer', message, [first, ...rest]);
 }
 
 function fencing(o: Observed, note: SwitchStatus): Verdict {
@@ -162,5 +160,5 @@ function promote(o: Observed, note: SwitchStatus): readonly Step[] {
   const notes = copyMembers(o)
     .filter(({ latch }) => latch.standby !== 'TakenOver')
     .flatMap((m) => latchStep(m, { standby: 'TakenOver' }));
-  return [...notes, ...order, ...moveServices(o, true), ...letClientsIn(o), ...stopSource(o, note)];
+  return [...notes, ...order, ...moveServices(o, 'Early'), ...letClientsIn(o), ...stopSource(o, note)];
 }

@@ -1,0 +1,30 @@
+// The Services of the source before a switch: the whole loop against fakes.
+import { expect, test } from '@jest/globals';
+import { services } from '../../../src/kube/objects.ts';
+import { statusIn } from '../../support/copies.ts';
+import { oldLabels } from '../../support/fake-switch.ts';
+import { at, Operator } from '../../support/loop.ts';
+import { operationOf, Operations } from '../../support/operations.ts';
+import { askSwitch, ready } from '../../support/ready-copy.ts';
+
+test('a Service that the operator is not allowed to change stops the switch before the fence', async () => {
+  const ground = await ready();
+  ground.kube.forbid('patch', 'Service');
+  await askSwitch(ground);
+  const operator = new Operator(ground);
+  for (let count = 0; count < 4; count += 1) await operator.pass();
+  const { standby, plan } = await statusIn(ground);
+  expect([ground.feeders.switch.isFenced, standby?.phase]).toEqual([false, 'Following']);
+  expect(plan?.message).toContain('patch Service prod/old');
+  await new Operations(ground).pass();
+  expect((await operationOf(ground, 'go'))?.status?.conditions?.[0]?.message).toContain('patch Service prod/old');
+});
+
+test('ReadyToSwitch names a Service for clients that would stay with the old Pods', async () => {
+  const ground = await ready();
+  for (const [name, port] of Object.entries({ forgotten: 2379, peers: 2380 }))
+    await ground.others.create(services, { metadata: { ...at, name }, spec: { selector: oldLabels, ports: [{ port }] } });
+  await new Operator(ground).pass();
+  const { message } = (await statusIn(ground)).conditions?.find(({ type }) => type === 'ReadyToSwitch') ?? {};
+  expect(message?.match(/Service \w+/g)).toEqual(['Service forgotten']);
+});
