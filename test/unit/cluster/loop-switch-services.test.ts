@@ -23,7 +23,10 @@ test('a Service that the operator is not allowed to change stops the switch befo
 test('ReadyToSwitch names a Service for clients that would stay with the old Pods', async () => {
   const ground = await ready();
   for (const [name, port] of Object.entries({ forgotten: 2379, peers: 2380 }))
-    await ground.others.create(services, { metadata: { ...at, name }, spec: { selector: oldLabels, ports: [{ port }] } });
+    await ground.others.create(services, {
+      metadata: { ...at, name },
+      spec: { selector: oldLabels, ports: [{ port }] },
+    });
   await new Operator(ground).pass();
   const { message } = (await statusIn(ground)).conditions?.find(({ type }) => type === 'ReadyToSwitch') ?? {};
   expect(message?.match(/Service \w+/g)).toEqual(['Service forgotten']);

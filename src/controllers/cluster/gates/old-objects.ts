@@ -70,7 +70,8 @@ export function strangers(o: Observed): readonly Obstacle[] {
 /** Clients that would stay with the source. */
 export const leftBehind = ({ old }: Observed): readonly string[] => [
   ...(old?.unnamed ?? []).map(
-    (name) => `Service ${name} selects the old Pods, and does not move. If clients use it, add it to spec.standby.services.`,
+    (name) =>
+      `Service ${name} selects the old Pods, and does not move. If clients use it, add it to spec.standby.services.`,
   ),
   ...(old?.services ?? [])
     .filter(({ type, selector }) => type === 'Address' && Object.keys(selector).length === 0)

@@ -10,7 +10,15 @@ import { pods, services, type Pod } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isSwitchOpen } from '../assess/switch.ts';
 import type { Observed } from '../observed/observed.ts';
-import { oldCluster, oldPod, oldService, type OldCluster, type OldObjects, type OldPod, type OldService } from '../observed/old.ts';
+import {
+  oldCluster,
+  oldPod,
+  oldService,
+  type OldCluster,
+  type OldObjects,
+  type OldPod,
+  type OldService,
+} from '../observed/old.ts';
 
 /** Nothing without `spec.standby`. After a complete switch, only the Services. */
 export async function observeOld(

@@ -44,7 +44,11 @@ export const switchSteps: Definitions<SwitchStep> = {
       const unlabelled = { [labels.managedBy]: null, [labels.cluster]: null, [labels.clusterUID]: null };
       const released = owners && { ownerReferences: [...owners], labels: unlabelled };
       const spec = { selector, publishNotReadyAddresses: how !== 'Usual' || null };
-      return kube.patch(services, at(o, name), { metadata: { uid, ...released }, spec, dryRun: how === 'Try' || undefined });
+      return kube.patch(services, at(o, name), {
+        metadata: { uid, ...released },
+        spec,
+        dryRun: how === 'Try' || undefined,
+      });
     },
     words: ({ name, selector, how, owners }) =>
       `${how === 'Try' ? 'as a dry run, ' : ''}${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${pairs(selector)}${how === 'Usual' ? '' : ', also for Pods that are not ready'}`,

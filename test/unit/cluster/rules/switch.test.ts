@@ -39,7 +39,10 @@ describe('the beginning', () => {
   table(switching, {
     'an ordinary cluster': { given: observed(asked()) },
     'a copy that nobody has asked': { given: readyCopy() },
-    'the finalizer comes first': { given: readyCopy(asked()), says: acts('SettingFinalizer', 'MoveService old', 'SetFinalizer set') },
+    'the finalizer comes first': {
+      given: readyCopy(asked()),
+      says: acts('SettingFinalizer', 'MoveService old', 'SetFinalizer set'),
+    },
     'then the note, then the fence': {
       given: readyCopy(asked(), guarded),
       says: acts('Fencing', 'SetPhase Fencing', 'RecordSwitch go', 'OrderFeeder Fence'),
