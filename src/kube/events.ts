@@ -1,7 +1,7 @@
 // Writes Kubernetes Events. An Event must never harm the work: nothing here throws, and no caller waits.
 // Repeated Events become one Event with a count. Too many Events about one object are dropped, Normal ones and Warnings
 // apart: after a long change, its Warning must still get through.
-import { KubeError } from '../errors.ts';
+import { KubeError, Throttled } from '../errors.ts';
 import type { Clock } from './clock.ts';
 import type { Kube } from './kube.ts';
 import { events, type KubeEvent, type KubeObject } from './objects.ts';
@@ -43,8 +43,8 @@ const forgetMs = 600_000;
 const burst = 25;
 const refillMs = 60_000;
 
-/** With more than this in the queue, the API server is unreachable. Later Events wait for their next repeat. */
-const maxWaiting = 200;
+/** With more than this in the queue, the API server is slow or away. Later Events wait for their next repeat. Warnings have room of their own. */
+const maxWaiting = { Normal: 200, Warning: 400 };
 
 /** The longest name that the API server accepts. */
 const maxName = 253;
@@ -80,6 +80,9 @@ class Recorder {
   readonly #budgets = new Map<string, Budget>();
   #sending: Promise<void> = Promise.resolve();
   #waiting = 0;
+  /** The API server has too many requests: until then, it gets only Warnings. */
+  #quietUntil = -Infinity;
+  #forgottenAt = -Infinity;
   /** The time in the last name, in nanoseconds. */
   #namedAt = 0n;
 
@@ -125,11 +128,16 @@ class Recorder {
 
   /** One write after another, so that Events keep their order. */
   #send(series: Series): void {
-    if (this.#waiting >= maxWaiting) return;
+    const { clock } = this.#options;
+    const type = series.event.type === 'Warning' ? 'Warning' : 'Normal';
+    if (this.#waiting >= maxWaiting[type]) return;
     this.#waiting += 1;
     this.#sending = this.#sending
-      .then(() => this.#write(series))
-      .catch((error: unknown) => this.#options.onError?.(error))
+      .then(() => (type === 'Normal' && clock.now() < this.#quietUntil ? undefined : this.#write(series)))
+      .catch((error: unknown) => {
+        if (error instanceof Throttled) this.#quietUntil = clock.now() + error.retryAfterMs;
+        this.#options.onError?.(error);
+      })
       .finally(() => (this.#waiting -= 1));
   }
 
@@ -166,6 +174,9 @@ class Recorder {
   /** Limits the memory: after a long silence, the next Event is new. */
   #forget(): void {
     const now = this.#options.clock.now();
+    // A thousand clusters have ten thousand series.
+    if (now - this.#forgottenAt < 1_000) return;
+    this.#forgottenAt = now;
     for (const [key, { lastAt, cancelTimer }] of this.#series) {
       if (cancelTimer === undefined && now - lastAt >= forgetMs) this.#series.delete(key);
     }

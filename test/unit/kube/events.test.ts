@@ -1,6 +1,6 @@
 // The recorder on the fake apiserver and a clock that stands still.
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { KubeError } from '../../../src/errors.ts';
+import { KubeError, Throttled } from '../../../src/errors.ts';
 import { createEventRecorder, type EventRecorder } from '../../../src/kube/events.ts';
 import { events } from '../../../src/kube/objects.ts';
 import { FakeClock } from '../../support/fake-clock.ts';
@@ -140,6 +140,23 @@ describe('the recorder', () => {
     recorder.record(cluster, { ...told, type: 'Warning', reason: 'RolloutStalled' });
     await recorder.flush();
     expect((await stored()).at(-1)).toMatchObject({ type: 'Warning', reason: 'RolloutStalled' });
+  });
+
+  test('a Warning gets through behind the Normal Events of hundreds of objects', async () => {
+    for (let n = 0; n < 300; n += 1) recorder.record({ metadata: { ...cluster.metadata, uid: `u${n}` } }, told);
+    recorder.record(cluster, { ...told, type: 'Warning', reason: 'MemberDown' });
+    await recorder.flush();
+    expect((await stored()).at(-1)).toMatchObject({ reason: 'MemberDown' });
+  });
+
+  test('an API server that asks for a break gets only Warnings meanwhile', async () => {
+    kube.fail({ verb: 'create', error: new Throttled('too many', 4_000) });
+    for (const reason of ['Refused', 'Dropped']) recorder.record(cluster, { ...told, reason });
+    recorder.record(cluster, { ...told, type: 'Warning', reason: 'MemberDown' });
+    await clock.advance(4_000);
+    recorder.record(cluster, { ...told, reason: 'Later' });
+    await recorder.flush();
+    expect((await stored()).map(({ reason }) => reason)).toEqual(['MemberDown', 'Later']);
   });
 
   test('a failure stays inside, and the next Events are sent', async () => {
