@@ -81,10 +81,22 @@ export function askKubelets(o: Observed): Verdict | undefined {
   );
 }
 
-/** A kubelet needs less than a second. One that does not react is in trouble, so the operator asks it less and less often. */
-function isTouchDue(o: Observed, { pod, ticket }: Member): boolean {
-  const touched = pod?.touched ?? 0;
-  const every = Math.min(60000, Math.max(2000, touched - (ticket?.madeAt ?? touched)));
+/** A kubelet needs less than a second. One that does not react is slow or in trouble, so the operator asks it less and less often. */
+function isTouchDue(o: Observed, m: Member): boolean {
+  const { touched = 0 } = m.pod ?? {};
+  const { madeAt = touched } = m.ticket ?? {};
+  const every = Math.min(60_000, Math.max(2_000, preparationMs(o, m), 3 * (touched - madeAt)));
+  // `touched` is the time of the observation. With a slow API server, the ticket and the annotation were written seconds later.
+  const last = touched > 0 && madeAt <= o.now ? Math.max(touched, madeAt) : touched;
   // An operator whose clock is ahead has touched the Pod in the future.
-  return o.now - touched >= every || o.now < touched;
+  return o.now - last >= every || o.now < touched;
+}
+
+/**
+ * A kubelet that took long to prepare a first member also takes long to start it, for example while hundreds of clusters are created.
+ * A repair never waits for that: its Pod can be older than its ticket for other causes.
+ */
+function preparationMs(o: Observed, { pod, ticket }: Member): number {
+  if (latchedClusterID(o) !== undefined || pod?.createdAt === undefined || ticket?.madeAt === undefined) return 0;
+  return Math.min(10_000, ticket.madeAt - pod.createdAt);
 }
