@@ -807,6 +807,12 @@ test/unit/cluster/rules/switch.test.ts:
   - a Switch runs once, for its cluster ID, and begins within a minute or never
 test/unit/cluster/rules/takeover.test.ts:
   - an old Pod is deleted only if it answered as the source, has a PVC, and has no owner that creates it again
+test/unit/cluster/many-clusters.test.ts:
+  - a repair waits for no creation, and for no healthy cluster
+test/unit/cluster/many-creations.test.ts:
+  - a cluster that finds PVCs of an earlier one waits for no turn
+test/unit/kube/overload.test.ts:
+  - the renewal of a Lease waits for no other request
 test/unit/cluster/ready-to-switch.test.ts:
   - no switch begins from an EtcdCluster that is not paused, or with a Service of another application
   - the status names the writes that the source has accepted after the takeover

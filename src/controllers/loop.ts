@@ -6,7 +6,7 @@ import { Watcher, type Change, type Watched } from '../kube/watcher.ts';
 import type { EventRecorder } from '../kube/events.ts';
 import type { Kube, Scope } from '../kube/kube.ts';
 import type { Kind, KubeObject } from '../kube/objects.ts';
-import type { Priority } from '../kube/lanes.ts';
+import { workersFor, type Priority } from '../kube/lanes.ts';
 import { allOpen, type Shares } from '../kube/own-shares.ts';
 import type { Pressure } from '../kube/pressure.ts';
 import { Queue } from '../kube/queue.ts';
@@ -61,7 +61,7 @@ export interface LoopOptions {
   readonly onLeft?: (key: string) => void;
   /** One pass over the object with this key, `namespace/name`. A throw lets the key back off. */
   readonly pass: (key: string) => Promise<void>;
-  /** Passes at the same time, for each priority. The low one has a quarter of them. Default: 4. */
+  /** Passes at the same time, for the usual priority. Default: 4. */
   readonly workers?: number;
   /** Default: usual. */
   readonly priorityOf?: (key: string) => Priority;
@@ -127,7 +127,7 @@ function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: Lo
       return parked.run(key, () => countedIn(spending, () => run(key)));
     },
     workers(priority) {
-      const all = priority === 'low' ? Math.ceil(workers / 4) : workers;
+      const all = workersFor(priority, workers);
       return kube.pressure?.workers(all, priority) ?? all;
     },
     priorityOf,
@@ -137,12 +137,14 @@ function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: Lo
     ...(backOff === undefined ? {} : { backOff: () => backOff }),
     onPass(report) {
       const { failure, key } = report;
+      metrics.spent(subject, report, spent.get(key) ?? nothingSpent());
       spent.delete(key);
       metrics.pass(subject, report, queue.depth());
       if (failure !== undefined)
         log.warn({ [subject]: key, err: failure.error, retryMs: failure.retryMs }, 'pass failed');
     },
   });
+  metrics.backlog(subject, { lagMs: (priority) => queue.lagMs(priority), share: () => kube.pressure?.share() ?? 1 });
   return queue;
 }
 

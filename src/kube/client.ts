@@ -223,7 +223,7 @@ class Client implements Kube {
       const limited = Math.min(this.#limits.deadlineMs ?? deadlineMs, this.#writingMs(call.method, at));
       if (limited <= 0)
         throw new KubeError('Unavailable', `${what}: not sent, because another replica or operator can work there now`);
-      return asKubeRequest(() => this.#connection.send({ ...call, what, deadlineMs: limited }));
+      return asKubeRequest(() => this.#connection.send({ ...call, what, deadlineMs: limited }), verb === 'log');
     });
   }
 

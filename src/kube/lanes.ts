@@ -2,8 +2,13 @@
 // however many they are, and none starves.
 // Why not one line: docs/decisions/0041-overload.md
 
-export const priorities = ['urgent', 'usual', 'low'] as const;
+export const priorities = ['urgent', 'usual', 'low', 'lowest'] as const;
 export type Priority = (typeof priorities)[number];
+
+const parts: Readonly<Record<Priority, number>> = { urgent: 1, usual: 1, low: 1 / 2, lowest: 1 / 4 };
+
+/** `workers`: of the usual priority. */
+export const workersFor = (priority: Priority, workers: number): number => Math.ceil(workers * parts[priority]);
 
 /** A line has at most this many passes for each of its workers, with those that were set aside. */
 const passesPerWorker = 8;
@@ -18,7 +23,12 @@ class Lane {
 }
 
 export class Lanes {
-  readonly #lanes: Readonly<Record<Priority, Lane>> = { urgent: new Lane(), usual: new Lane(), low: new Lane() };
+  readonly #lanes: Readonly<Record<Priority, Lane>> = {
+    urgent: new Lane(),
+    usual: new Lane(),
+    low: new Lane(),
+    lowest: new Lane(),
+  };
   readonly #all = Object.values(this.#lanes);
 
   /** A key that waits with this priority already keeps its place. */

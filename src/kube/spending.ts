@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 
 export interface Spending {
   kubeRequests: number;
-  /** Requests to Kubernetes that have no answer yet. */
+  /** Requests that wait for the API server now. */
   openRequests: number;
   etcdCalls: number;
 }
@@ -14,9 +14,11 @@ export const nothingSpent = (): Spending => ({ kubeRequests: 0, openRequests: 0,
 
 export const countedIn = <T>(spending: Spending, pass: () => T): T => running.run(spending, pass);
 
-export async function asKubeRequest<T>(send: () => Promise<T>): Promise<T> {
+/** `isForKubelet`: the API server only passes the request on, and one node makes it slow. */
+export async function asKubeRequest<T>(send: () => Promise<T>, isForKubelet: boolean): Promise<T> {
   const spending = running.getStore() ?? nothingSpent();
   spending.kubeRequests += 1;
+  if (isForKubelet) return send();
   spending.openRequests += 1;
   try {
     return await send();

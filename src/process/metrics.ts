@@ -1,10 +1,13 @@
 // The metrics of the operator. Their names are a contract: alerts depend on them.
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { EtcdClusterStatus } from '../crd/etcdcluster.ts';
 import type { PassReport } from '../kube/queue.ts';
+import { countEtcdCall, type Spending } from '../kube/spending.ts';
 import { operatorVersion } from '../version.ts';
 import { clusterGauges } from './cluster-metrics.ts';
 import { historyGauges } from './history-metrics.ts';
 import { userGauges } from './user-metrics.ts';
+import { backlogGauges, costCounters } from './work-metrics.ts';
 
 const seconds = [0.001, 0.005, 0.025, 0.1, 0.25, 1, 2.5, 5, 10];
 const passSeconds = [0.005, 0.025, 0.1, 0.25, 1, 2.5, 5, 10, 30];
@@ -30,17 +33,29 @@ function shareGauges(registers: Registry[]) {
   const leading = new Gauge(of('leading', '1 while this replica holds the Lease. The others work, too.', []));
   const shares = new Gauge(of('shares', 'Number of shares of the namespaces that this replica works in, of 240.', []));
   const [clusters, users, histories] = [clusterGauges(registers), userGauges(registers), historyGauges(registers)];
+  const costs = costCounters(registers);
+  const waiting = new Gauge(of('waiting_creations', 'Number of new clusters that wait for their turn.', []));
   return {
     inaccessible: clusters.setInaccessible,
     leading: (is: boolean): void => leading.set(is ? 1 : 0),
     shares: (n: number): void => shares.set(n),
-    cluster: clusters.set,
+    cluster(key: string, status: EtcdClusterStatus | undefined): void {
+      clusters.set(key, status);
+      costs.show(key, status !== undefined);
+    },
+    spent(controller: Controller, { key, ranMs }: PassReport, spending: Spending): void {
+      if (ofClusters.has(controller)) costs.add(key, ranMs, spending);
+    },
+    waitingCreations: (n: number): void => waiting.set(n),
     history: histories.set,
     user: users.set,
   };
 }
 
 type Controller = 'cluster' | 'operation' | 'snapshot' | 'schedule' | 'certificates' | 'history' | 'user';
+
+/** Their keys name clusters. */
+const ofClusters: ReadonlySet<Controller> = new Set(['cluster', 'certificates', 'history']);
 
 export type Metrics = ReturnType<typeof createMetrics>;
 
@@ -83,7 +98,11 @@ export function createMetrics() {
     step: (kind: string, result: 'ok' | 'failed'): void => steps.inc({ kind, result }),
     kubeRequest: (verb: string, kind: string, took: number, code: string): void =>
       kube.observe({ verb, kind, code }, took),
-    etcdCall: (call: string, took: number, code: string): void => etcd.observe({ call, code }, took),
+    etcdCall(call: string, took: number, code: string): void {
+      etcd.observe({ call, code }, took);
+      countEtcdCall();
+    },
+    backlog: backlogGauges(registers),
     ...ofShares,
     outdatedCRDs: (n: number): void => outdated.set(n),
   };

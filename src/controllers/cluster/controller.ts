@@ -11,6 +11,7 @@ import { budgets, claims, configMaps, nodes, pods, services, type KubeObject, ty
 import { allOpen, type Shares } from '../../kube/own-shares.ts';
 import { namespaceIn } from '../../kube/share-table.ts';
 import type { Change, Watched } from '../../kube/watcher.ts';
+import type { Metrics } from '../../process/metrics.ts';
 import type { Settings } from '../../process/settings.ts';
 import type { AgentSource } from '../agent-program.ts';
 import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop, type LoopOptions } from '../loop.ts';
@@ -22,6 +23,7 @@ import type { Observed } from './observed/observed.ts';
 import { Precedence } from './precedence.ts';
 import { noteIfForbidden, reconcileCluster, type Ports } from './reconcile.ts';
 import { targetOf } from './steps/step.ts';
+import { Turns } from './turns.ts';
 import { visit } from './visit.ts';
 
 export interface ClusterOptions extends ControllerOptions {
@@ -51,11 +53,14 @@ export function startClusters(options: ClusterOptions): ClusterController {
   const census = new Census();
   // Before the loop listens, and begins the first passes.
   shares.listen({ opened: (_, notes) => memory.inherit(JSON.stringify(notes), Date.now()) });
-  const precedence = new Precedence();
+  const turns = new Turns(Date.now, (key) => memory.noteChange(key, undefined) && loop.enqueue(key));
+  const precedence = new Precedence((key) => turns.isStuck(key));
+  const askForPass = (key: string, ms = turns.gatherMs(key)): void =>
+    ms > 0 ? loop.later(key, ms) : loop.enqueue(key);
   const loop: Loop = startLoop(options, {
     subject: 'cluster',
     watches: watched(options.namespaces),
-    onChange: listener(options.etcd, { memory, precedence, census, shares }, (key) => loop.enqueue(key)),
+    onChange: listener(options.etcd, { memory, precedence, census, shares }, askForPass),
     onGap: () => memory.noteGap(),
     onRefused: (key, error) => noteIfForbidden(ports, key, error),
     onLeft(key) {
@@ -74,7 +79,8 @@ export function startClusters(options: ClusterOptions): ClusterController {
     workers: 16,
     backOff,
   });
-  const ports = portsOf(options, memory, loop, inaccessible);
+  const plain = portsOf(options, memory, loop, inaccessible);
+  const ports = withTurns(plain, turns, options.metrics);
   return {
     ...loop,
     denied() {
@@ -85,7 +91,7 @@ export function startClusters(options: ClusterOptions): ClusterController {
     observed: (key) => memory.observed(key),
     clustersIn: (share) => census.clustersIn(share),
     visit: async (key) =>
-      census.has(key) && !shares.isOpen(namespaceIn(key)) ? visit(ports.sources, memory, key) : undefined,
+      census.has(key) && !shares.isOpen(namespaceIn(key)) ? visit(plain.sources, memory, key) : undefined,
   };
 }
 
@@ -154,6 +160,18 @@ function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessib
     },
   };
 }
+
+/** The passes take turns and give them back, and rest while they wait. */
+const withTurns = (ports: Ports, turns: Turns, metrics: Metrics): Ports => ({
+  ...ports,
+  sources: { ...ports.sources, takeTurn: (key) => turns.take(key) },
+  later: (key, ms) => ports.later(key, Math.max(ms, turns.pauseMs(key))),
+  onObservation(key, status) {
+    ports.onObservation(key, status);
+    turns.note(key, status);
+    metrics.waitingCreations(turns.waiting());
+  },
+});
 
 function watched(namespaces: readonly string[]): readonly Watched[] {
   const ours = { [labels.managedBy]: 'etcd-operator' };

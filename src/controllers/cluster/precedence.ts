@@ -19,18 +19,24 @@ const standings: Readonly<Record<Phase, Standing>> = {
   Paused: 'quiet',
   Hibernated: 'quiet',
   Creating: 'low',
-  Deleting: 'low',
+  Deleting: 'lowest',
 };
 
 function standingOf({ phase = 'Creating', clusterID, bootstrap }: Partial<EtcdClusterStatus> = {}): Standing {
   // A cluster that never had data has nothing to repair.
   const hadData = (clusterID ?? bootstrap?.survivors) !== undefined;
-  return phase === 'ActionNeeded' && !hadData ? 'low' : standings[phase];
+  return phase === 'ActionNeeded' && !hadData ? 'lowest' : standings[phase];
 }
 
 export class Precedence {
   readonly #standings = new Map<string, Standing>();
   readonly #changed = new Set<string>();
+  readonly #isStuck: (key: string) => boolean;
+
+  /** `isStuck`: the creation of the cluster gets nowhere. Its passes can be slow, for example with a webhook that does not answer. */
+  constructor(isStuck: (key: string) => boolean) {
+    this.#isStuck = isStuck;
+  }
 
   /** `key` is `namespace/name`. */
   note(key: string, { status }: EtcdCluster, change: Change): void {
@@ -49,6 +55,7 @@ export class Precedence {
 
   priorityOf(key: string): Priority {
     const standing = this.#standings.get(key) ?? 'usual';
+    if (standing === 'low' && this.#isStuck(key)) return 'lowest';
     if (standing !== 'quiet') return standing;
     return this.#changed.has(key) ? 'urgent' : 'usual';
   }

@@ -44,6 +44,7 @@ import { services } from './rules/objects/services.ts';
 import { standby } from './rules/objects/standby.ts';
 import { switching } from './rules/objects/switch.ts';
 import { takeover } from './rules/objects/takeover.ts';
+import { turn } from './rules/objects/turn.ts';
 import { lockout } from './rules/quorum/lockout.ts';
 import { quorum } from './rules/quorum/quorum.ts';
 import { recoverQuorum } from './rules/quorum/recover-quorum.ts';
@@ -106,6 +107,7 @@ export const stages: readonly Stage[] = [
       { rule: restoreInPlace, needs: ['own leader'] },
       { rule: retained, needs: [] },
       { rule: invalidSpec, needs: [] },
+      { rule: turn, needs: [] },
       { rule: services, needs: ['names'] },
       { rule: addresses, needs: ['names'] },
       { rule: metadata, needs: [] },

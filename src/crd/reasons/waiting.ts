@@ -5,6 +5,10 @@ const waiting = row('waiting');
 const purpose = row('purpose');
 
 export const waitingReasons = {
+  WaitingForTurn: waiting(
+    'The cluster is new, and the operator creates many others first.',
+    'Nothing. Each replica of the operator creates 16 clusters at a time, and 4 while it repairs another one.',
+  ),
   WaitingForMembers: waiting(
     'New members are not ready yet.',
     'Usually nothing. If this lasts, look at `status.members`: it says what each Pod lacks (a node, a volume, an image). To give a new member up, delete its PVC; another one is created.',

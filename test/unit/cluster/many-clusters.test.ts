@@ -70,9 +70,9 @@ async function fleetOf(statuses: Statuses, pressure = new Pressure(new FakeClock
 
 const mixed: Statuses = { new: {}, healthy: { phase: 'Healthy' }, unwell: { phase: 'Degraded' } };
 
-test('after a start, clusters that were unwell wait for no others, and new ones get few workers', async () => {
+test('after a start, clusters that were unwell wait for no others, and new ones get fewer workers', async () => {
   await using fleet = await fleetOf(mixed);
-  expect(await fleet.passes()).toEqual([4, 16, 16]);
+  expect(await fleet.passes()).toEqual([8, 16, 16]);
 });
 
 test('a cluster that never started is no repair', async () => {
@@ -101,7 +101,7 @@ test('a slow API server gets half of the passes', async () => {
   const pressure = new Pressure(new FakeClock());
   pressure.noteRead(1_500);
   await using fleet = await fleetOf(mixed, pressure);
-  expect(await fleet.passes()).toEqual([2, 8, 8]);
+  expect(await fleet.passes()).toEqual([4, 8, 8]);
 });
 
 test('while the API server asks for a break, only one repair goes on', async () => {

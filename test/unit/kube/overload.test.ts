@@ -63,8 +63,8 @@ describe('a server with too many requests', () => {
     await allHeld.promise;
     const before = connections;
     await kube.patch(leases, at, {});
-    expect(connections).toBe(before);
     for (const response of held) reply(response, 200, map);
     await Promise.all(others);
+    expect(connections).toBe(before);
   });
 });

@@ -33,6 +33,7 @@ import { observeLogin } from './login.ts';
 import { observeOld } from './old.ts';
 import { observeStandby } from './standby.ts';
 import { observeCollectorCA } from './tracing.ts';
+import { observeTurn } from './turn.ts';
 import {
   aroundToRead,
   claimsToFind,
@@ -52,6 +53,8 @@ export interface Sources {
   readonly agents: AgentSource;
   /** The namespaces that the operator watches. Default: all. */
   readonly namespaces?: readonly string[];
+  /** For a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
+  readonly takeTurn?: (key: string) => boolean;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
   /** Returns this many random bytes, for names and tokens. Default: from the system. */
@@ -135,7 +138,7 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
   ]);
   remembered.outdated.throwIfAborted();
   const reads: KubeReads = { found: {}, foundPods: {}, logs: {}, ...labelled, ...around };
-  const beside = { ...saved, ...ending, ...login, ...standby };
+  const beside = { ...saved, ...ending, ...login, ...standby, ...observeTurn(sources.takeTurn, labelled) };
   const soFar = { ...observedOf(cluster, reads, first, remembered), ...beside, settings, now: now() };
   const [found, foundPods, foundServices, logs, answers, auth, fence, old] = await Promise.all([
     find(kube, claims, cluster.namespace, claimsToFind(cluster, reads, first)),

@@ -61,6 +61,8 @@ export interface Observed {
   readonly protection?: 'enforced' | 'absent' | 'unknown';
   /** The namespace is being deleted. The operator reads that only while something goes away, is refused or is stalled. */
   readonly isNamespaceEnding?: true;
+  /** The cluster is new, and the operator creates many others first. */
+  readonly waitsForTurn?: true;
   /** The EtcdSnapshotSchedules of the cluster, by name. Absent if there are none. */
   readonly schedules?: readonly ScheduleFacts[];
   /** Absent without `backup.history`, and until its controller has reported. */

@@ -1,0 +1,12 @@
+// Whether a new cluster has to wait for its turn.
+import type { Observed } from '../observed/observed.ts';
+import type { Labelled } from './kube.ts';
+
+/** Only a cluster that never had an object waits. One that finds PVCs of an earlier cluster brings data back. */
+export function observeTurn(
+  takeTurn: ((key: string) => boolean) | undefined,
+  { cluster: { metadata = {}, status }, services, claims, pods }: Labelled,
+): Pick<Observed, 'waitsForTurn'> {
+  const hasBegun = [status?.clusterID, status?.bootstrap, ...services, ...claims, ...pods].some(Boolean);
+  return hasBegun || takeTurn?.([metadata.namespace, metadata.name].join('/')) !== false ? {} : { waitsForTurn: true };
+}

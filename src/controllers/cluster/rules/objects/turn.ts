@@ -1,0 +1,16 @@
+// While many clusters are created, a new one gets no object before its turn. ../../turns.ts gives the turns.
+import { isHibernated } from '../../assess/wanted.ts';
+import { wait, type Rule } from '../../gates/rule.ts';
+
+export const turn: Rule = {
+  name: 'turn',
+  does: 'Lets a new cluster wait while many others are being created.',
+  avoids: 'The PVC and the Pod of a repair wait behind those of hundreds of new clusters.',
+  decide(o) {
+    if (o.waitsForTurn !== true || isHibernated(o)) return undefined;
+    return wait('WaitingForTurn', 'The cluster waits for its turn, because the operator creates many other clusters.', {
+      next: 'The operator creates this cluster when others are ready, or make no progress.',
+      lacks: 'everything',
+    });
+  },
+};

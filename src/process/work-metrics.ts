@@ -1,0 +1,81 @@
+// Which cluster costs most, and whether the operator keeps up. A pass only adds numbers: the series are made when Prometheus asks.
+import { Counter, Gauge, type Registry } from 'prom-client';
+import { priorities, type Priority } from '../kube/lanes.ts';
+import type { Spending } from '../kube/spending.ts';
+
+interface Cost {
+  seconds: number;
+  kubeRequests: number;
+  etcdCalls: number;
+}
+
+const counters: readonly (readonly [keyof Cost, string, string])[] = [
+  [
+    'seconds',
+    'pass_seconds_total',
+    'Time of the passes over the cluster, its certificates and its history, with their waits for answers.',
+  ],
+  ['kubeRequests', 'kube_requests_total', 'Requests of these passes to the Kubernetes API.'],
+  ['etcdCalls', 'etcd_requests_total', 'Calls of these passes to etcd members.'],
+];
+
+export function costCounters(registers: Registry[]) {
+  const costs = new Map<string, Cost>();
+  const made = counters.map(([field, suffix, help]) => {
+    const collect = (): void => {
+      counter.reset();
+      for (const [key, cost] of costs) {
+        const [namespace = '', name = ''] = key.split('/');
+        if (cost.seconds > 0) counter.inc({ namespace, name }, cost[field]);
+      }
+    };
+    const labelNames = ['namespace', 'name'];
+    const counter = new Counter({ name: `etcd_operator_cluster_${suffix}`, help, labelNames, registers: [], collect });
+    return counter;
+  });
+  for (const registry of registers) made.forEach((counter) => registry.registerMetric(counter));
+  return {
+    /** Only these clusters (`namespace/name`) have series. So the pass that finds a cluster deleted does not bring them back. */
+    show(key: string, exists: boolean): void {
+      if (!exists) costs.delete(key);
+      else if (!costs.has(key)) costs.set(key, { seconds: 0, kubeRequests: 0, etcdCalls: 0 });
+    },
+    add(key: string, ms: number, { kubeRequests, etcdCalls }: Spending): void {
+      const cost = costs.get(key);
+      if (cost === undefined) return;
+      cost.seconds += ms / 1000;
+      cost.kubeRequests += kubeRequests;
+      cost.etcdCalls += etcdCalls;
+    },
+  };
+}
+
+/** What the queue of a controller says about itself. */
+export interface Backlog {
+  readonly lagMs: (priority: Priority) => number;
+  /** The part of its workers that it uses. */
+  readonly share: () => number;
+}
+
+/** Also while no pass ends, and no histogram moves. */
+export function backlogGauges(registers: Registry[]) {
+  const backlogs = new Map<string, Backlog>();
+  const lag: Gauge = new Gauge({
+    name: 'etcd_operator_queue_lag_seconds',
+    help: 'How long the next object has been waiting for a worker, by priority: urgent, usual, low or lowest. 0 while none waits.',
+    labelNames: ['controller', 'priority'],
+    registers,
+    collect() {
+      for (const [controller, { lagMs }] of backlogs) {
+        for (const priority of priorities) lag.set({ controller, priority }, lagMs(priority) / 1000);
+      }
+    },
+  });
+  const workers: Gauge = new Gauge({
+    name: 'etcd_operator_workers_ratio',
+    help: 'The part of its workers that the operator uses. Less than 1 while the API server is slow, or refuses requests with 429.',
+    registers,
+    collect: () => workers.set(Math.min(1, ...[...backlogs.values()].map(({ share }) => share()))),
+  });
+  return (controller: string, backlog: Backlog): void => void backlogs.set(controller, backlog);
+}
