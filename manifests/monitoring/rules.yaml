@@ -197,3 +197,12 @@ groups:
           summary: The etcd-operator lacks a permission, or its CRDs are old
           description: The operator does not repair some clusters, and their status is old. With older CRDs, a new replica does no work at all. `kubectl -n etcd-operator-system logs -l app.kubernetes.io/name=etcd-operator --prefix --tail=-1` names the permission, the cluster or the CRD.
           runbook_url: docs/alerts.md#etcdoperatormisconfigured
+      - alert: EtcdOperatorBehind
+        expr: max(avg_over_time(etcd_operator_queue_lag_seconds{controller="cluster", priority=~"urgent|usual"}[5m])) > 5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The etcd-operator does not keep up with its clusters
+          description: The status of clusters is late, and so are repairs and the other alerts of this page. The last row of the dashboard "etcd clusters" shows which clusters cost most. `etcd_operator_workers_ratio` is below 1 if the API server is slow. Otherwise the operator lacks CPU.
+          runbook_url: docs/alerts.md#etcdoperatorbehind

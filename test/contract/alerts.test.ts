@@ -244,6 +244,22 @@ test('a missing permission or an old CRD is reported once', async () => {
   expect(await mistakes('1m', tests)).toBe('');
 });
 
+test.each([
+  { priority: 'usual', values: '8+0x30', alerts: ['alertname="EtcdOperatorBehind"'] },
+  { priority: 'urgent', values: '0 20 '.repeat(15), alerts: ['alertname="EtcdOperatorBehind"'] },
+  { priority: 'usual', values: '0+0x17 40 0+0x10', alerts: [] },
+  { priority: 'low', values: '200+0x30', alerts: [] },
+])('waits of $values s with the priority $priority fire $alerts', async ({ priority, values, alerts }) => {
+  const lag = {
+    series: `etcd_operator_queue_lag_seconds{controller="cluster",priority="${priority}"}`,
+    values: values.trim(),
+  };
+  const series = [lag, { series: 'etcd_operator_leading', values: '1+0x30' }];
+  expect(
+    await mistakes('1m', [{ interval: '1m', input_series: series, promql_expr_test: [firing('20m', alerts)] }]),
+  ).toBe('');
+});
+
 test('a cluster that somebody forgot to resume is reported after a day', async () => {
   const paused = { ...down, phase: 'Paused' as const };
   const test = {

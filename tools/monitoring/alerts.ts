@@ -284,6 +284,19 @@ const ofOperator: readonly Alert[] = [
     diagnosis: `${operatorLog} names the permission, the cluster or the CRD.`,
     mitigation: 'Install roles and CRDs of the same version as the operator. See [install](install.md).',
   },
+  {
+    name: 'EtcdOperatorBehind',
+    severity: 'warning',
+    expr: 'max(avg_over_time(etcd_operator_queue_lag_seconds{controller="cluster", priority=~"urgent|usual"}[5m])) > 5',
+    for: '10m',
+    summary: 'The etcd-operator does not keep up with its clusters',
+    meaning:
+      'Running clusters wait more than 5 s until the operator looks at them. New clusters that wait do not count.',
+    impact: 'The status of clusters is late, and so are repairs and the other alerts of this page.',
+    diagnosis:
+      'The last row of the dashboard "etcd clusters" shows which clusters cost most. `etcd_operator_workers_ratio` is below 1 if the API server is slow. Otherwise the operator lacks CPU.',
+    mitigation: 'Give the operator more CPU or more replicas, or relieve the API server. See [overload](overload.md).',
+  },
 ];
 
 export const alerts: readonly Alert[] = [...ofWrites, ...ofMembers, ...ofChanges, ...ofData, ...ofUsers, ...ofOperator];
