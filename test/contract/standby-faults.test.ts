@@ -120,12 +120,12 @@ describe('orders', () => {
   test('much data is not read while the source accepts no writes', async () => {
     await using move = await Move.open({ from: '3.6' });
     const value = Buffer.alloc(2 ** 20).toString('base64');
-    for (let count = 0; count < 130; count += 1) await move.put(`large-${count}`, { value });
+    for (let count = 0; count < 17; count += 1) await move.put(`large-${count}`, { value });
     await move.begin();
     await move.put('last');
     const revision = await move.fence('first');
     const { copy } = await move.state();
-    expect([copy?.compared?.revision, copy?.revision, revision]).toEqual(['131', '132', '132']);
+    expect([copy?.compared?.revision, copy?.revision, revision]).toEqual(['18', '19', '19']);
     await move.takeOver('first', revision);
     expect((await move.ask('kv/range', { key: base64('last') }, move.member)).count).toBe('1');
   });

@@ -22,8 +22,8 @@ const gatherMs = 20;
 const usersMs = 1_000;
 const compareMs = 600_000;
 
-/** A hash takes about 3 s for each GB. With some GB, no switch would end within its 10 s. */
-const largestBehindFence = 128n << 20n;
+/** A hash takes about 3 s for each GB in memory, and far longer from the disk. The source accepts no writes meanwhile. */
+const largestBehindFence = 16n << 20n;
 
 export interface Fed {
   readonly copy: FedCopy;
