@@ -29,7 +29,7 @@ export function passwordOf(found: Installation, settings: Settings, cluster: str
     return { spec: { name, key: 'password' }, notes: [{ kind: 'Do', text }, ...tokens] };
   }
   const text =
-    'Whether etcd has users: the Pods name no password of root. If it has, set spec.auth.enabled, and spec.standby.endpoints.passwordSecret unless a certificate is root.';
+    'Whether etcd has users: the Pods name no password of root. If it has, set spec.auth.enabled. Unless a certificate is root, also set spec.auth.rootPasswordSecret and spec.standby.endpoints.passwordSecret. With http, set spec.tls.client.mode to Allow.';
   return { spec: undefined, notes: [{ kind: 'Unknown', text }] };
 }
 

@@ -61,10 +61,13 @@ export type Place = 'help' | 'api' | 'cluster' | 'elsewhere';
 const ofOthers =
   /^kubectl (?:-n argocd|get prometheuses|-n \S+ label servicemonitor|apply --server-side -k manifests\/monitoring)/;
 
+/** These need an etcd of others. */
+const ofMove = /^kubectl (?:apply -f shop\.yaml|-n prod \w+ statefulset\/)/;
+
 export function placeOf({ text }: Command): Place {
   if (/^(npm (run|test)|kubectl etcdc)\b/.test(text)) return 'help';
   const verb = /^(?:\w+=\$\()?kubectl (?:-n \S+ )?(\S+)/.exec(text)?.[1];
-  if (verb === undefined || ofOthers.test(text) || text.includes('$(npm root')) return 'elsewhere';
+  if (verb === undefined || ofOthers.test(text) || ofMove.test(text) || text.includes('$(npm root')) return 'elsewhere';
   return /^(exec|port-forward|rollout)$/.test(verb) || text.includes(' dist/') ? 'cluster' : 'api';
 }
 
@@ -86,6 +89,10 @@ export const notRun: Readonly<Record<string, string>> = {
   'cosign ': 'needs a published release',
   'gh ': 'needs a published release',
   'tar ': 'the scenario `plugin-released` runs the built plugin',
+  'kubectl apply -f shop.yaml': 'the scenario `move-in-bitnami` does the same',
+  'kubectl -n prod get statefulset/': 'only reads',
+  'kubectl -n prod delete statefulset/': 'the scenario `move-in-bitnami` runs it from the status',
+  'etcdctl ': 'ends a fence. test/contract/standby-faults.test.ts makes the same calls',
   'curl ': 'the scenario `plugin` asks the same page of the operator',
   'kubectl -n etcd-operator-system port-forward ': 'runs until the user ends it. The scenario `plugin` does the same',
   'kubectl -n argocd ': 'needs Argo CD. test/contract/argo-cd.test.ts runs the same check',
