@@ -1,6 +1,6 @@
 // Who should have which share. A replica moves only its own shares, and those of replicas that are gone. Pure.
 // Why like this: docs/decisions/0040-shares.md
-import { allShares, nobody, sharesOf, type Sign, type Table } from './share-table.ts';
+import { allShares, nobody, type Sign, type Table } from './share-table.ts';
 
 /** After this silence, a replica is gone. With the second that others need to see a sign, another replica has its shares within 15 s. */
 export const goneAfterMs = 13_000;
@@ -31,19 +31,20 @@ export interface SharePlan extends Pick<Table, 'leader' | 'owners'> {
   readonly gone: readonly string[];
 }
 
-export function planShares(situation: Situation): SharePlan {
-  const { me, table, replicas } = situation;
+export function planShares({ me, table, replicas, clustersIn }: Situation): SharePlan {
   const isGone = ({ identity, silentMs }: Replica): boolean => identity !== me && silentMs >= goneAfterMs;
   const gone = replicas.filter(isGone).map(({ identity }) => identity);
   const present = replicas.filter((replica) => !isGone(replica));
   const takers = takersOf(present);
-  const loads = new Loads(situation, takers);
+  const owners = [...table.owners];
+  // Empty shares are spread, too: namespaces that come later fall into them.
+  const kinds = [clustersIn, (share: number) => Number(clustersIn(share) === 0)].map((of) => new Loads(owners, of));
   const takes = takers.some(({ identity }) => identity === me);
-  const isFree = (owner = nobody): boolean => owner === nobody || gone.includes(owner) || (owner === me && !takes);
-  for (const share of loads.heaviestFirst(allShares.filter((each) => isFree(table.owners[each])))) loads.give(share);
+  const isFree = (owner: string): boolean => owner === nobody || gone.includes(owner) || (owner === me && !takes);
+  for (const loads of kinds) loads.spread(isFree, takers);
   const proven = takers.filter(({ identity, knownMs }) => identity === me || knownMs >= provenAfterMs);
-  if (takes) loads.even(me, proven);
-  return { leader: leaderAmong(present, table.leader, me), owners: loads.owners, gone };
+  if (takes && kinds.some((loads) => loads.isUneven(me, proven))) for (const loads of kinds) loads.even(me, proven);
+  return { leader: leaderAmong(present, table.leader, me), owners, gone };
 }
 
 /** If no replica is able to work, they still keep the shares: then the status of each cluster says what is missing. */
@@ -61,44 +62,42 @@ function leaderAmong(present: readonly Replica[], leader: string, me: string): s
   return ends ? ([...takersOf(others), ...others][0]?.identity ?? me) : me;
 }
 
-/** A share without clusters has the weight 1: namespaces that come later are spread, too. */
-const clusterWeight = 5;
-
-/** Replicas are even enough if they differ by ten clusters, or by a fifth of the average. */
-const tolerated = (average: number): number => Math.max(10 * clusterWeight, average / 5);
-
+/** What each replica carries of the shares that have a weight. Moves them in `owners`. */
 class Loads {
-  readonly owners: string[];
-  readonly #weights: readonly number[];
-  readonly #takers: readonly Replica[];
+  readonly #owners: string[];
+  readonly #weight: (share: number) => number;
+  /** The heaviest first. */
+  readonly #shares: readonly number[];
   readonly #loads = new Map<string, number>();
 
-  constructor({ table, clustersIn }: Situation, takers: readonly Replica[]) {
-    this.owners = [...table.owners];
-    this.#weights = allShares.map((share) => 1 + clusterWeight * clustersIn(share));
-    this.#takers = takers;
-    table.owners.forEach((owner, share) => this.#add(owner, this.#weight(share)));
+  constructor(owners: string[], weight: (share: number) => number) {
+    this.#owners = owners;
+    this.#weight = weight;
+    this.#shares = allShares.filter((share) => weight(share) > 0).toSorted((a, b) => weight(b) - weight(a));
+    owners.forEach((owner, share) => this.#add(owner, weight(share)));
   }
 
-  heaviestFirst(shares: readonly number[]): readonly number[] {
-    return shares.toSorted((a, b) => this.#weight(b) - this.#weight(a));
+  spread(isFree: (owner: string) => boolean, among: readonly Replica[]): void {
+    for (const share of this.#shares) if (isFree(this.#owners[share] ?? nobody)) this.#give(share, among);
   }
 
-  give(share: number, to = this.#lightest(this.#takers)): void {
-    this.#add(this.owners[share] ?? nobody, -this.#weight(share));
-    this.#add(to, this.#weight(share));
-    this.owners[share] = to;
+  /** Replicas are even enough if they differ by ten, or by a fifth of the average. */
+  isUneven(me: string, among: readonly Replica[]): boolean {
+    return this.#lead(me, among) > Math.max(10, this.#average(among) / 5);
   }
 
   /** Each move makes two replicas more even, so no share moves back and forth. */
   even(me: string, among: readonly Replica[]): void {
-    const average = among.reduce((sum, { identity }) => sum + this.#of(identity), 0) / among.length;
-    const lead = (): number => this.#of(me) - this.#of(this.#lightest(among));
-    if (lead() <= tolerated(average)) return;
-    for (const share of this.heaviestFirst(sharesOf(this.owners, me))) {
-      const helps = this.#of(me) > average && this.#weight(share) <= 0.75 * lead();
-      if (helps) this.give(share, this.#lightest(among));
-    }
+    const average = this.#average(among);
+    for (const share of this.#shares.filter((each) => this.#owners[each] === me))
+      if (this.#of(me) > average && this.#weight(share) <= 0.75 * this.#lead(me, among)) this.#give(share, among);
+  }
+
+  #give(share: number, among: readonly Replica[]): void {
+    const to = this.#lightest(among);
+    this.#add(this.#owners[share] ?? nobody, -this.#weight(share));
+    this.#add(to, this.#weight(share));
+    this.#owners[share] = to;
   }
 
   #lightest(among: readonly Replica[]): string {
@@ -106,7 +105,10 @@ class Loads {
     return lightest?.identity ?? nobody;
   }
 
-  #weight = (share: number): number => this.#weights[share] ?? 0;
+  #lead = (me: string, among: readonly Replica[]): number => this.#of(me) - this.#of(this.#lightest(among));
+
+  #average = (among: readonly Replica[]): number =>
+    among.reduce((sum, { identity }) => sum + this.#of(identity), 0) / among.length;
 
   #of = (identity: string): number => this.#loads.get(identity) ?? 0;
 

@@ -19,13 +19,11 @@ const byShare = new Map(candidates.map((namespace) => [shareOf(namespace), names
 /** One namespace of each share. */
 export const namespaces: readonly string[] = allShares.map((share) => byShare.get(share) ?? '');
 
-/** Milliseconds until a request arrives, and until its answer is back. A client gives up after 4 s. */
+/** Milliseconds until a request arrives, and until its answer is back. */
 export type Line = (isChange: boolean) => readonly [there: number, back: number];
 
 export const fast: Line = () => [0, 0];
 export const cut: Line = () => [Infinity, 0];
-
-const deadlineMs = 4_000;
 
 /** How many shares each one works in. */
 export const counts = (...replicas: readonly Replica[]) => replicas.map((replica) => replica.open().length);
@@ -102,6 +100,8 @@ export class Replica {
   readonly errors: unknown[] = [];
   readonly inherited: Notes[] = [];
   line = fast;
+  /** Then a request fails, and can still arrive. */
+  deadlineMs = 4_000;
   isAble = true;
   leads = false;
   hasEnded = false;
@@ -171,6 +171,7 @@ export class Replica {
     const send = <T>(isChange: boolean, request: () => Promise<T>): Promise<T> =>
       new Promise((resolve, reject) => {
         const [there, back] = this.line(isChange);
+        const { deadlineMs } = this;
         if (there + back > deadlineMs) this.#after(deadlineMs, () => reject(new KubeError('Timeout', 'no answer')));
         this.#clock.after(there, () => {
           const answer = request();

@@ -2,7 +2,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { leases } from '../../../src/kube/objects.ts';
-import { ownerOf, signsIn, tableIn } from '../../../src/kube/share-table.ts';
+import { ownerOf, shareOf, signsIn, tableIn } from '../../../src/kube/share-table.ts';
 import { counts, cut, fast, Installation, leaseAt, type Replica } from '../../support/replicas.ts';
 
 let ours: Installation;
@@ -139,14 +139,13 @@ describe('a replica that falls silent', () => {
     expect(counts(a, b)).toEqual([120, 120]);
   });
 
-  test('counts its time from when its sign was sent', async () => {
+  test.each([0, 1_000])('counts its time from when its sign was sent (%d)', async (ms) => {
     const [a, b] = await ours.two();
+    await ours.advance(ms);
     a.line = () => {
       a.line = cut;
       return [0, 3_900];
     };
-    a.isAble = false;
-    b.isAble = false;
     await ours.advance(20_000);
     expect(counts(a, b)).toEqual([0, 240]);
   });
@@ -187,19 +186,27 @@ describe('a replica that lives, and is unable to work', () => {
     await ours.advance(3_000);
     expect(counts(a, b)).toEqual([120, 120]);
   });
+});
 
-  test('does not take back what it has tried to give away, while that change can still arrive', async () => {
-    const [a, b] = await ours.two();
-    b.line = (isChange) => {
-      if (!isChange) return [0, 0];
-      b.isAble = true;
-      b.line = fast;
-      return [5_500, 0];
-    };
-    b.isAble = false;
-    await ours.advance(20_000);
-    expect(counts(a, b)).toEqual([120, 120]);
-  });
+test.each([0, 1_000])('a replica takes no share back while its move can still arrive (%d)', async (ms) => {
+  const [a, b] = await ours.two();
+  await ours.advance(ms);
+  const crowded = b.open();
+  const crowd = (clusters: number) => crowded.forEach((namespace) => ours.clusters.set(shareOf(namespace), clusters));
+  for (const namespace of a.open()) ours.clusters.set(shareOf(namespace), 1);
+  b.deadlineMs = 50;
+  // At its next look, b has no reason for the move any more. The move arrives after that look.
+  b.line = (isChange) => {
+    if (!isChange) return [0, 0];
+    b.line = fast;
+    crowd(1);
+    ours.clock.after(1_200, () => crowd(2));
+    a.freeze(1_600);
+    return [1_500, 0];
+  };
+  crowd(2);
+  await ours.advance(6_000);
+  expect(a.open().filter((namespace) => crowded.includes(namespace))).toHaveLength(30);
 });
 
 describe('what a replica has seen', () => {

@@ -66,6 +66,12 @@ test('three namespaces with 100 clusters each get a replica each', () => {
   expect(['a', 'b', 'c'].map((identity) => clustersOf(owners, identity, clusters))).toEqual([100, 100, 100]);
 });
 
+test('a second replica gets half of a few clusters, and the other half stays', () => {
+  const clusters = Array.from({ length: 8 }, () => 1);
+  const owners = settled(among('a'), ['a', 'b'], clusters);
+  expect([clustersOf(owners, 'a', clusters), sharesOf(owners, 'a').length]).toEqual([4, 120]);
+});
+
 test('ten new clusters move nothing', () => {
   expect(settled(among('a', 'b'), ['a', 'b'], [5, 0, 5])).toEqual(among('a', 'b'));
 });
