@@ -581,9 +581,27 @@ test/unit/kube/client.test.ts:
 test/unit/kube/lease.test.ts:
   - what the last operator has seen counts for 15 s
   - what an earlier operator has seen does not count
+  - a note does not count for a replica that was out of touch
+  - a silent replica ends its writes before another one takes its shares
+  - the time of a replica counts from when it sent its sign of life
+  - a share moves on only after its passes have ended
+  - a pass that began before its share was lost never writes again
+  - a share whose move can still arrive does not open again
+  - the table of shares changes only as it was read
+  - after a deletion of the Lease, replicas wait for those that have not noticed it
+test/unit/kube/lease-older.test.ts:
+  - the table of shares is void while an older operator holds the Lease
+  - no replica renews the Lease of an older operator
+test/unit/kube/known-versions.test.ts:
+  - a list from a cache has the last writes of the replica that had the share before
+test/unit/cluster/shares.test.ts:
+  - no pass begins outside of the open shares
+test/unit/cluster/visit.test.ts:
+  - only the replica that works on a cluster makes its members compare their data
 test/unit/kube/namespace-leases.test.ts:
   - of two operators for all namespaces, one does nothing at all
   - no write begins where another operator can work
+  - a renewal that shortens the Lease of a namespace counts also without an answer
 test/unit/operation/come-back.test.ts:
   - an operation that came back from a backup changes nothing
 test/unit/operation/controller.test.ts:

@@ -6,7 +6,7 @@ import { getCluster, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { promise } from '../support/e2e/failures.ts';
 import { etcdOperations, pods } from '../support/e2e/kinds.ts';
 import { memberPods } from '../support/e2e/members.ts';
-import { leadingPod, operatorNamespace } from '../support/e2e/operator.ts';
+import { operatorNamespace, workingPod } from '../support/e2e/operator.ts';
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
 import { aimAtOldLeader, likeBitnami } from '../support/move-in/statefulsets.ts';
@@ -54,8 +54,8 @@ const aimAtFirst = (trial: Trial, labels: string): Promise<Kill> =>
 const victims = {
   operator: (trial: Trial) =>
     until(
-      'an operator that leads',
-      async () => ({ is: await aim(trial, await leadingPod(trial), operatorNamespace) }),
+      'an operator that works here',
+      async () => ({ is: await aim(trial, await workingPod(trial), operatorNamespace) }),
       120,
     ),
   feeder: (trial: Trial) => aimAtFirst(trial, `etcdoperator.dev/feeds=${copy}`),

@@ -26,6 +26,7 @@ import { nodeLost, nodeLostAmidUpgrade } from './node-lost.ts';
 import { onlyMember } from './only-member.ts';
 import { operatorFrozen } from './operator-frozen.ts';
 import { operatorKilled, operatorKilledOften } from './operator-killed.ts';
+import { operatorReplicas } from './operator-replicas.ts';
 import { operatorSettings } from './operator-settings.ts';
 import { operatorUpgrade } from './operator-upgrade.ts';
 import { orphaned } from './orphaned.ts';
@@ -169,6 +170,7 @@ export const scenarios: readonly Scenario[] = [
   ...helmUpgrades,
   helmUmbrella,
   releaseFiles,
+  operatorReplicas,
   nodeCut,
   drainedAmidGrowth,
   drained,

@@ -123,6 +123,20 @@ test('a replica shows a cluster of another one without a write, and keeps nothin
   expect([kube.writes, one.clusters.observed('prod/etcd'), await one.series()]).toEqual([[], undefined, []]);
 });
 
+test('a key that is due after its share has gone gets no pass, and a pass holds its share', async () => {
+  const clock = new FakeClock();
+  const shares = new OwnShares(clock);
+  const parked = new ParkedKeys({ shares, clock, enqueue: () => undefined, onLeft: undefined });
+  const quiet: boolean[] = [];
+  const pass = () => Promise.resolve(void quiet.push(shares.isQuiet(shareOf('a'))));
+  shares.keepUntil(clock.now() + 1);
+  for (const keeps of [true, false]) {
+    shares.follow(allShares, () => keeps, {});
+    await parked.run('a/etcd', pass);
+  }
+  expect(quiet).toEqual([false]);
+});
+
 test('the keys of objects that were deleted long ago are not parked for ever', () => {
   const clock = new FakeClock();
   const shares = new OwnShares(clock);

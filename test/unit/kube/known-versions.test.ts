@@ -54,3 +54,10 @@ test('all lists are consistent if the server does not count its versions, or if 
   versions.listing(pods)('10');
   expect([versions.newest(claims), versions.newest(pods)]).toEqual([undefined, undefined]);
 });
+
+test('after a share has come from another replica, only a list that begins later counts', () => {
+  const prove = versions.listing(pods);
+  versions.forgetAll();
+  prove('11');
+  expect(versions.newest(pods)).toBeUndefined();
+});

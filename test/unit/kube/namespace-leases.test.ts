@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { everywhere, NamespaceLeases, namespaceLease } from '../../../src/kube/namespace-leases.ts';
 import { leases } from '../../../src/kube/objects.ts';
-import { allOpen, OwnShares } from '../../../src/kube/own-shares.ts';
+import { allOpen, OwnShares, type ShareListener } from '../../../src/kube/own-shares.ts';
 import { shareOf } from '../../../src/kube/share-table.ts';
 import { FakeClock, settle } from '../../support/fake-clock.ts';
 import { FakeKube } from '../../support/fake-kube.ts';
@@ -133,6 +133,20 @@ test('with many namespaces, a replica renews five Leases a second, and others wa
   expect(await passes(120)).toBe(600);
   const { spec } = await server.get(leases, { namespace: 'n0', name: namespaceLease });
   expect(spec?.leaseDurationSeconds).toBe(120);
+});
+
+test('a renewal that shortens the Lease counts also without an answer', async () => {
+  const listeners: ShareListener[] = [];
+  const leased = await installed('one', [], stopping.signal, { ...allOpen, listen: (one) => listeners.push(one) });
+  for (let n = 0; n < 600; n += 1) leased.mayWriteUntil(`n${String(n)}`);
+  await leased.holds('a');
+  for (const { left } of listeners) left?.((namespace) => namespace !== 'a');
+  await clock.advance(121_000);
+  leased.kube.fail({ verb: 'patch', error: new KubeError('Timeout', 'no answer'), happens: true });
+  await expect(leased.holds('a')).rejects.toThrow('no answer');
+  const sentAt = clock.now();
+  await clock.advance(40_000);
+  expect(leased.mayWriteUntil('a')).toBeLessThan(sentAt + 60_000);
 });
 
 test('without an answer the pass fails, and the next one asks again', async () => {

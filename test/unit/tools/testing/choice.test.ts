@@ -106,6 +106,7 @@ describe('npm test', () => {
       'helm-upgrade-old-crds-recreate',
       'helm-upgrade-unread-crds',
       'release-files',
+      'operator-replicas',
       'node-cut',
       'drain-amid-growth',
       'drain',

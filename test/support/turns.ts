@@ -1,0 +1,10 @@
+// Whether replicas have worked in a namespace one after the other. Two that work at the same time would write in turns.
+
+const runsOf = (names: readonly string[]): readonly string[] => names.filter((name, at) => name !== names[at - 1]);
+
+/** `writers`: who made each write, in order. `owners`: whom the Lease named, in order. Undefined: all is well. */
+export function outOfTurn(writers: readonly string[], owners: readonly string[]): string | undefined {
+  const [wrote, owned] = [runsOf(writers), runsOf(owners)];
+  const inTurn = owned.reduce((count, owner) => count + Number(owner === wrote[count]), 0);
+  return inTurn === wrote.length ? undefined : `${wrote.join(', ')} wrote, and the Lease named ${owned.join(', ')}`;
+}
