@@ -39,7 +39,7 @@ export interface Deadlines {
   readonly glance: number;
   /** After this time without any answer, a new connection replaces the old one. */
   readonly silence: number;
-  /** So often, a new connection shows whether a member with TLS still lets clients in. */
+  /** So often, a new connection shows whether a cluster with TLS still lets clients in: one member after another. */
   readonly anew: number;
 }
 
@@ -56,7 +56,7 @@ const defaultDeadlines: Deadlines = {
   // TCP keeps the connection to a lost host for minutes, even after the host returned.
   // Not shorter: gRPC cannot cancel a connection attempt, so each new one leaves a socket open for a while.
   silence: 10_000,
-  // Every second observation of a healthy cluster.
+  // Every second pass over a healthy cluster.
   anew: 9_000,
 };
 

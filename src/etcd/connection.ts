@@ -6,7 +6,7 @@ import { credentialsOf, identityFor, type FindIdentity, type Identity as Certifi
 import type { Endpoint } from './etcd.ts';
 import { Session, Visit, type Door } from './login.ts';
 import { logIn } from './login-calls.ts';
-import { connectAnew } from './new-connection.ts';
+import { connectAnew, type NewConnection } from './new-connection.ts';
 
 /** From the Status of the member at the other end. */
 export interface Identity {
@@ -90,11 +90,19 @@ export class Connection {
 const secureForMs = 600_000;
 
 interface Open {
-  readonly host: string;
-  readonly tls: string | undefined;
+  readonly at: Endpoint;
   readonly connection: Connection;
   readonly certificate: Certificate | undefined;
+  readonly group: Group;
   /** When the last new connection to this member began, in milliseconds. */
+  triedAt: number;
+}
+
+/** The members of a cluster with TLS. */
+interface Group {
+  readonly shared: Shared;
+  readonly members: Set<Open>;
+  /** When the last of them was tried. */
   triedAt: number;
 }
 
@@ -102,10 +110,10 @@ export class Connections {
   readonly #find: FindIdentity;
   readonly #open = new Map<string, Open>();
   /** By the Secret with the certificate: one for each cluster. */
-  readonly #shared = new Map<string | undefined, Shared>();
+  readonly #groups = new Map<string | undefined, Group>();
   readonly #anewMs: number;
 
-  /** `anewMs`: the time between two new connections to a member with TLS. */
+  /** `anewMs`: the time between two new connections to a cluster with TLS. */
   constructor(find: FindIdentity, anewMs: number) {
     this.#find = find;
     this.#anewMs = anewMs;
@@ -114,48 +122,71 @@ export class Connections {
   async to(at: Endpoint): Promise<Connection> {
     const key = JSON.stringify([at.host, at.port, at.serverName, at.tls]);
     const isOld = ({ openedAt }: Connection) => at.tls !== undefined && Date.now() - openedAt >= secureForMs;
-    const before = this.#open.get(key)?.connection;
-    void this.#doubt(at, this.#open.get(key));
-    if (before !== undefined && !isOld(before)) return before;
+    const before = this.#open.get(key);
+    if (before !== undefined && !isOld(before.connection)) {
+      if (this.#hasTurn(before)) void this.#doubt(before);
+      return before.connection;
+    }
     const certificate = await identityFor(this.#find, at);
     // Another call has possibly opened the connection meanwhile.
-    const now = this.#open.get(key)?.connection;
-    if (now !== undefined && now !== before) return now;
-    if (now !== undefined) this.retire(now);
-    const connection = new Connection(at, certificate, {}, this.#sharedWith(at));
-    this.#open.set(key, { host: at.host, tls: at.tls, connection, certificate, triedAt: Date.now() });
+    const now = this.#open.get(key);
+    if (now !== undefined && now !== before) return now.connection;
+    if (now !== undefined) this.retire(now.connection);
+    const group = this.#groupOf(at);
+    const connection = new Connection(at, certificate, {}, group.shared);
+    const open = { at, connection, certificate, group, triedAt: now?.triedAt ?? Date.now() };
+    this.#open.set(key, open);
+    group.members.add(open);
     return connection;
   }
 
-  #sharedWith({ tls }: Endpoint): Shared {
-    const shared = this.#shared.get(tls) ?? { session: new Session() };
-    this.#shared.set(tls, shared);
-    return shared;
+  #groupOf({ tls }: Endpoint): Group {
+    const group = this.#groups.get(tls) ?? { shared: { session: new Session() }, members: new Set(), triedAt: 0 };
+    this.#groups.set(tls, group);
+    return group;
+  }
+
+  /** A handshake costs as much as two calls, and the members of a cluster show the same certificate. So they take turns. */
+  #hasTurn({ certificate, group, triedAt }: Open): boolean {
+    const isDue = (since: number, turns: number) => Math.abs(Date.now() - since) >= turns * this.#anewMs;
+    return certificate !== undefined && isDue(group.triedAt, 1) && isDue(triedAt, group.members.size);
+  }
+
+  /** What one member refuses, the others probably refuse too. */
+  async #doubt(open: Open): Promise<void> {
+    const { group } = open;
+    group.triedAt = Date.now();
+    if ((await this.#try(open)) === 'Refused') await Promise.all([...group.members].map((each) => this.#try(each)));
   }
 
   /** An open connection outlives a certificate that no client accepts. So it ends when a new one fails: calls then fail as those of clients do. */
-  async #doubt(at: Endpoint, open: Open | undefined): Promise<void> {
-    if (open?.certificate === undefined || Math.abs(Date.now() - open.triedAt) < this.#anewMs) return;
+  async #try(open: Open): Promise<NewConnection['kind'] | undefined> {
+    if (open.certificate === undefined) return undefined;
     open.triedAt = Date.now();
-    const { kind } = await connectAnew(at, open.certificate);
+    const { kind } = await connectAnew(open.at, open.certificate);
     if (kind !== 'Answered') this.retire(open.connection);
+    return kind;
   }
 
   /** The next call opens a new connection. */
   retire(connection: Connection): void {
-    for (const [key, each] of this.#open) if (each.connection === connection) this.#open.delete(key);
+    for (const [key, each] of this.#open) if (each.connection === connection) this.#remove(key, each);
     connection.retire();
   }
 
   /** Running calls fail. */
   close(isMeant: (host: string) => boolean = () => true): void {
-    for (const [key, { host, connection }] of this.#open) {
-      if (!isMeant(host)) continue;
-      this.#open.delete(key);
-      connection.client.close();
+    for (const [key, open] of this.#open) {
+      if (!isMeant(open.at.host)) continue;
+      this.#remove(key, open);
+      open.connection.client.close();
     }
-    const used = new Set([...this.#open.values()].map(({ tls }) => tls));
-    for (const tls of this.#shared.keys()) if (!used.has(tls)) this.#shared.delete(tls);
+    for (const [tls, { members }] of this.#groups) if (members.size === 0) this.#groups.delete(tls);
+  }
+
+  #remove(key: string, open: Open): void {
+    this.#open.delete(key);
+    open.group.members.delete(open);
   }
 }
 
