@@ -5,6 +5,7 @@ import { disposition, isInEndingNamespace, KubeError } from '../errors.ts';
 import type { Told } from '../kube/events.ts';
 import type { Kube, Name } from '../kube/kube.ts';
 import type { Kind, KubeObject } from '../kube/objects.ts';
+import type { Change } from '../kube/watcher.ts';
 import { same } from '../values/same.ts';
 import {
   keyOf,
@@ -35,8 +36,8 @@ export interface SmallController<K extends Subject, O extends Record<K, WithCond
   readonly kind: Kind<O[K]>;
   /** Other objects whose changes cause a pass. */
   readonly related?: readonly Related[];
-  /** The object, as a watch reports it, needs no pass. For kinds with thousands of objects that are over. */
-  readonly rests?: (object: O[K]) => boolean;
+  /** For so many milliseconds, the object that a watch reports needs no pass. For kinds with thousands of objects that are over. */
+  readonly restsMs?: (object: O[K], change: Change) => number;
   /** `open`: how many objects have a pass now or later. Returns the milliseconds that count instead. */
   readonly paced?: (ms: number, open: number) => number;
   /** All reads. Undefined: there is nothing to do, for example because the object does not exist. */
@@ -77,17 +78,19 @@ export function startController<K extends Subject, O extends Record<K, WithCondi
   controller: SmallController<K, O, P, S>,
   sources: S,
 ): Controller {
-  const { subject, kind, related = [], rests, paced = (ms) => ms } = controller;
+  const { subject, kind, related = [], restsMs = () => 0, paced = (ms) => ms } = controller;
   const loop: Loop = startLoop(options, {
     subject,
     watches: scopesOf(options.namespaces).flatMap((scope) => [
       { kind, scope },
       ...related.map(({ kind, labels }) => ({ kind, scope: labels === undefined ? scope : { ...scope, labels } })),
     ]),
-    onChange(changed, object) {
-      if (isOfKind(kind, object) && rests?.(object) === true) return;
+    onChange(changed, object, change) {
+      const ms = isOfKind(kind, object) ? restsMs(object, change) : 0;
       const key = changed === kind ? keyOf(object) : keyInLabel(related, changed, object);
-      if (key !== undefined) loop.enqueue(key);
+      if (key === undefined || ms === Infinity) return;
+      if (ms > 0) loop.later(key, ms);
+      else loop.enqueue(key);
     },
     pass: (key) => runPass(controller, ports, key),
   });

@@ -11,12 +11,14 @@ registerHooks({
 
 /** No time fails a test. Nothing takes so long, also on a slow machine. */
 const hangingMs = 600_000;
-let running = { name: '', since: Date.now() };
+/** Tests can set the other clocks. */
+const now = () => process.uptime() * 1000;
+let running = { name: '', since: now() };
 
 setInterval(() => {
   const { currentTestName: name = '', testPath } = globalThis.expect.getState();
-  if (name !== running.name) running = { name, since: Date.now() };
-  if (Date.now() - running.since < hangingMs) return;
+  if (name !== running.name) running = { name, since: now() };
+  if (now() - running.since < hangingMs) return;
   process.stderr.write(`${testPath}: this test hangs: ${name}\n`);
   process.exit(1);
 }, 5_000).unref();

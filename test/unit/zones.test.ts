@@ -45,7 +45,9 @@ const zones: Readonly<Record<string, Zone>> = {
   [`${cluster}/desired`]: { imports: [...objects, ...agent, 'src/process'], pure: true },
   [`${cluster}/observed`]: { imports: [...objects, ...agent, 'src/process', `${cluster}/desired`], pure: true },
   [`${cluster}/assess`]: { imports: records, pure: true },
-  [`${cluster}/observe`]: { imports: [...records, `${cluster}/assess`, 'src/agent/standby/ask-feeder.ts'] },
+  [`${cluster}/observe`]: {
+    imports: [...records, `${cluster}/assess`, 'src/agent/standby/ask-feeder.ts', 'src/controllers/open-operations.ts'],
+  },
   [`${cluster}/steps`]: { imports: [...records, `${cluster}/assess`], pure: true },
   [`${cluster}/gates`]: { imports: [...records, `${cluster}/assess`, `${cluster}/steps`], pure: true },
   [`${cluster}/rules`]: { imports: decisions, pure: true },

@@ -4,7 +4,8 @@ import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
 import { connectAnew } from '../../etcd/new-connection.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
-import { portsOf } from '../passes.ts';
+import { isNews, OpenOperations } from '../open-operations.ts';
+import { isOfKind, portsOf } from '../passes.ts';
 import { glances } from './glances.ts';
 import { reconcileCertificates, type CertificatePorts } from './reconcile.ts';
 
@@ -13,13 +14,11 @@ export interface CertificateOptions extends ControllerOptions {
   readonly domain: string;
 }
 
-/** An EtcdCluster or an EtcdOperation. */
-type Changed = KubeObject & {
-  readonly spec?: { readonly tls?: object; readonly clusterName?: string };
-  readonly status?: { readonly tls?: object };
-};
+const hasTLS = (object: KubeObject): boolean =>
+  isOfKind(etcdClusters, object) && (object.spec.tls !== undefined || object.status?.tls !== undefined);
 
 export function startCertificates(options: CertificateOptions): Controller {
+  const operations = new OpenOperations(() => loop.isWatching());
   const loop: Loop = startLoop(options, {
     subject: 'certificates',
     // The status of a cluster changes with its members. So the operator sees here when they trust another CA.
@@ -27,12 +26,16 @@ export function startCertificates(options: CertificateOptions): Controller {
       { kind: etcdClusters, scope },
       { kind: etcdOperations, scope },
     ]),
-    onChange(_, object: Changed) {
-      const { spec, status, metadata } = object;
-      if (spec?.clusterName !== undefined) changed(`${metadata?.namespace ?? ''}/${spec.clusterName}`);
-      else if (spec?.tls !== undefined || status?.tls !== undefined) changed(keyOf(object));
+    onChange(_, object, change) {
+      if (isOfKind(etcdOperations, object)) {
+        operations.note(object);
+        if (isNews(object, change)) changed(`${object.metadata?.namespace ?? ''}/${object.spec.clusterName}`);
+      } else if (change === 'DELETED') operations.forget(keyOf(object));
+      if (hasTLS(object)) changed(keyOf(object));
     },
+    onGap: () => operations.clear(),
     onLeft(key) {
+      operations.forget(key);
       between.forget(key);
       ports.sources.last.delete(key);
     },
@@ -43,6 +46,7 @@ export function startCertificates(options: CertificateOptions): Controller {
     kube,
     domain,
     namespaces,
+    operations,
     issuerAt,
     connectAnew,
     now: () => Date.now(),

@@ -1,12 +1,12 @@
 // One observation of the certificates of a cluster. The Secrets are read by their names, so the operator never lists Secrets of others.
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
+import { etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { cameBack } from '../../crd/origin.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { clientPort, peerPort } from '../../etcd/arguments.ts';
-import { orAbsent, orUnknown } from '../../kube/absent.ts';
+import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { claims, pods, type ConfigMap, type KubeObject, type Pod } from '../../kube/objects.ts';
 import type { Authority } from '../../pki/authority.ts';
@@ -15,6 +15,7 @@ import { bundleIn } from '../../pki/secret-data.ts';
 import { milliseconds } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { keyOf } from '../loop.ts';
+import { OpenOperations } from '../open-operations.ts';
 import type { ObservedCertificates, Published } from './observed.ts';
 import {
   authoritySeen,
@@ -47,6 +48,8 @@ export interface CertificateSources {
   readonly domain: string;
   /** Where EtcdUsers can be. Absent or empty: in all namespaces. */
   readonly namespaces?: readonly string[];
+  /** Default: each pass lists the EtcdOperations of the namespace. */
+  readonly operations?: OpenOperations;
   /** The name of the CA whose certificate a member shows. Undefined if the member does not answer. */
   readonly issuerAt: (host: string, port: number) => Promise<string | undefined>;
   readonly connectAnew: ConnectAnew;
@@ -96,7 +99,7 @@ async function readAll(
   const [all, request, rotation, podList, claimList] = await Promise.all([
     storedOf(kube, cluster, domain),
     requestOf(kube, cluster),
-    rotationOf(kube, at, now()),
+    rotationOf(sources, at, now()),
     kube.list(pods, mine),
     kube.list(claims, mine),
   ]);
@@ -191,24 +194,18 @@ function givenIn({ issued, locksNobodyOut = false, trustedCAs, revocationList }:
   };
 }
 
-/** Without the CRD of EtcdOperations, or without the permission to list them, nothing is asked. */
 async function rotationOf(
-  kube: Kube,
-  { namespace, name }: Required<Name>,
+  { kube, operations = new OpenOperations() }: CertificateSources,
+  at: Required<Name>,
   now: number,
 ): Promise<Pick<ObservedCertificates, 'rotationAskedAt'>> {
-  const found = await orUnknown(kube.list(etcdOperations, { namespace }));
-  const asked = (found?.items ?? [])
-    .filter(({ spec, status }) => spec.clusterName === name && isOpenRotation(spec.type, status?.completionTime))
-    .filter((operation) => !cameBack(operation))
+  const asked = (await operations.of(kube, at, true))
+    .filter((operation) => operation.spec.type === 'RotateCertificates' && !cameBack(operation))
     .map(({ metadata }) => milliseconds(metadata?.creationTimestamp ?? ''))
     // The clock of the API server can be ahead. A CA that is created now would count as older than the operation.
     .filter((createdAt) => createdAt <= now);
   return asked.length === 0 ? {} : { rotationAskedAt: Math.max(...asked) };
 }
-
-const isOpenRotation = (type: string, completionTime: string | undefined): boolean =>
-  type === 'RotateCertificates' && completionTime === undefined;
 
 /** Only where the spec needs cert-manager: without it, Kubernetes does not know this kind. */
 const requestOf = async (kube: Kube, { metadata, spec }: EtcdCluster): Promise<Request | undefined> =>

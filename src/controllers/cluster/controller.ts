@@ -14,7 +14,17 @@ import type { Change, Watched } from '../../kube/watcher.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Settings } from '../../process/settings.ts';
 import type { AgentSource } from '../agent-program.ts';
-import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop, type LoopOptions } from '../loop.ts';
+import {
+  keyOf,
+  scopesOf,
+  startLoop,
+  type Controller,
+  type ControllerOptions,
+  type Loop,
+  type LoopOptions,
+} from '../loop.ts';
+import { isNews } from '../open-operations.ts';
+import { isOfKind } from '../passes.ts';
 import { Census } from './census.ts';
 import { Memory } from './memory.ts';
 import { memberOf } from './observe/join.ts';
@@ -116,7 +126,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
     memory.noteEnd(clusterKeyOf(pod) ?? '');
   });
   const nodeChanged = onNodeChange((node, change) => memory.clustersOn(node).forEach((key) => enqueue(key, change)));
-  return (kind, object, change) => {
+  const changed: LoopOptions['onChange'] = (kind, object, change) => {
     if (kind === nodes) return nodeChanged(object, change);
     // Whoever writes an EtcdUser can name any namespace, and a pass would take the Lease there.
     if (isUser(object))
@@ -124,7 +134,8 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
     if (kind === pods) podChanged(object, change);
     const key = clusterKeyOf(object);
     if (key === undefined) return;
-    if (kind === etcdSnapshotSchedules) return memory.noteSchedule(key).forEach((each) => enqueue(each, change));
+    if (kind === etcdSnapshotSchedules)
+      return memory.noteSchedule(key, keyOf(object)).forEach((each) => enqueue(each, change));
     if (!isCluster(object)) return enqueue(key, change);
     precedence.note(key, object, change);
     census.note(key, change !== 'DELETED');
@@ -132,13 +143,27 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
     // Mostly a status: the replica that works there has seen the changes so far.
     if (!shares.isOpen(namespaceIn(key))) precedence.notePass(key);
   };
+  return (kind, object, change) => {
+    if (!isOfKind(etcdOperations, object)) return changed(kind, object, change);
+    memory.operations.note(object);
+    return isNews(object, change) ? changed(kind, object, change) : undefined;
+  };
 }
 
 /** `inaccessible`: clusters whose status the operator is not allowed to read or write, and why. */
 function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessible: Map<string, string>): Ports {
   const { kube, writer, etcd, settings, agents, metrics, log, events, mayWrite, namespaces } = options;
   return {
-    sources: { kube, etcd, feeders, settings, agents, namespaces, now: () => Date.now() },
+    sources: {
+      kube,
+      etcd,
+      feeders,
+      settings,
+      agents,
+      namespaces,
+      operations: memory.operations,
+      now: () => Date.now(),
+    },
     actors: { kube: writer, etcd, feeders, mayWrite, onStep: (kind, result) => metrics.step(kind, result) },
     memory,
     later: loop.later,

@@ -2,6 +2,7 @@
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { PasswordRefused } from '../../errors.ts';
 import type { Asked } from '../../etcd/endpoint.ts';
+import { OpenOperations } from '../open-operations.ts';
 import { recentRefusals, refusalsAfter, type Outcome } from './aside.ts';
 import { lagOf, leaderOf } from './assess/members.ts';
 import { noteOf, observationsIn, runningTimers } from './assess/running-timers.ts';
@@ -72,7 +73,9 @@ export class Memory {
   readonly #watchesAlive: () => boolean;
   /** Clusters (`namespace/name`) that have, or had, a schedule. Also before the cluster exists. */
   readonly #scheduled = new Set<string>();
+  readonly #clusterOfSchedule = new Map<string, string>();
   readonly users = new WatchedUsers();
+  readonly operations = new OpenOperations(() => this.#watchesAlive());
 
   /** `watchesAlive`: every watch has sent something in the last 90 s. So without news nothing has changed. */
   constructor(watchesAlive: () => boolean) {
@@ -89,6 +92,7 @@ export class Memory {
 
   /** Continues what the last operator process has seen. */
   inherit(note: string | undefined, now: number): void {
+    this.operations.clear();
     for (const [key, earlier] of observationsIn(note, now)) this.#entry(key).earlier = earlier;
   }
 
@@ -171,22 +175,25 @@ export class Memory {
     this.#entries.get(key)?.outdated?.abort();
   }
 
-  /** Returns the clusters to look at: an edit of a schedule can name another cluster. */
-  noteSchedule(key: string): readonly string[] {
+  /** Returns the clusters to look at: an edit of a schedule can name another cluster. `schedule`: its `namespace/name`. */
+  noteSchedule(key: string, schedule: string): readonly string[] {
+    const before = this.#clusterOfSchedule.get(schedule) ?? key;
     this.#scheduled.add(key);
-    const [namespace = ''] = key.split('/');
-    return [...this.#scheduled].filter((each) => each.startsWith(`${namespace}/`));
+    this.#clusterOfSchedule.set(schedule, key);
+    return [...new Set([before, key])];
   }
 
   /** For a deleted cluster. Returns the addresses of its members. */
   forget(key: string): readonly string[] {
     const before = this.#entries.get(key)?.asked ?? [];
     this.#entries.delete(key);
+    this.operations.forget(key);
     return hostsOf(before);
   }
 
   /** A watch had a gap, so any object has possibly changed. */
   noteGap(): void {
+    this.operations.clear();
     for (const entry of this.#entries.values()) Object.assign(entry, { reads: undefined, changed: true });
   }
 

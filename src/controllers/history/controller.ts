@@ -1,12 +1,17 @@
 // Starts the controller of histories. For each cluster with `backup.history` it keeps a recorder, takes bases, and tells how far the store is.
-import { etcdClusters } from '../../crd/kinds.ts';
+import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
+import type { Scope } from '../../kube/kube.ts';
 import { configMaps, pods, type KubeObject } from '../../kube/objects.ts';
+import { namespaceIn } from '../../kube/share-table.ts';
+import type { Watched } from '../../kube/watcher.ts';
 import type { AgentSource } from '../agent-program.ts';
 import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
 import { portsOf } from '../passes.ts';
 import { historyAppName } from './recorder-pod.ts';
 import { reconcileHistory, type HistoryPorts } from './reconcile.ts';
+import { trialLabels } from './trial-pod.ts';
+import { WatchedReads } from './watched-reads.ts';
 
 export interface HistoryOptions extends ControllerOptions {
   readonly agents: AgentSource;
@@ -21,15 +26,18 @@ type Changed = KubeObject & {
 export function startHistories(options: HistoryOptions): Controller {
   const { kube, agents, metrics } = options;
   const seen = new Map<string, string>();
+  const reads = new WatchedReads(() => loop.isWatching());
   const loop: Loop = startLoop(options, {
     subject: 'history',
-    watches: scopesOf(options.namespaces).flatMap((scope) => [
-      { kind: etcdClusters, scope },
-      ...[pods, configMaps].map((kind) => ({ kind, scope: { ...scope, labels: { [labels.name]: historyAppName } } })),
-    ]),
+    watches: scopesOf(options.namespaces).flatMap(watchesIn),
+    onGap: () => reads.clear(),
     onChange(kind, object: Changed, change) {
       const { namespace = '', labels: its = {} } = object.metadata ?? {};
-      if (kind !== etcdClusters) return loop.enqueue(`${namespace}/${its[labels.records] ?? ''}`);
+      reads.forget(namespace, kind);
+      if (kind !== etcdClusters)
+        return its[labels.name] === historyAppName
+          ? loop.enqueue(`${namespace}/${its[labels.records] ?? ''}`)
+          : undefined;
       const [key, now] = [keyOf(object), change === 'DELETED' ? undefined : whatCounts(object)];
       if (seen.get(key) === now) return undefined;
       if (now === undefined) seen.delete(key);
@@ -37,6 +45,7 @@ export function startHistories(options: HistoryOptions): Controller {
       return loop.enqueue(key);
     },
     onLeft(key) {
+      reads.forget(namespaceIn(key));
       sources.last.delete(key);
       metrics.history(key, undefined);
     },
@@ -47,9 +56,18 @@ export function startHistories(options: HistoryOptions): Controller {
     backOff: { firstMs: 250, maxMs: 15_000 },
   });
   const sources = { kube, agents, now: () => Date.now(), last: new Map() };
-  const ports: HistoryPorts = { ...portsOf(options, loop, 'cluster', sources), onFigures: metrics.history };
+  const ports: HistoryPorts = { ...portsOf(options, loop, 'cluster', sources), reads, onFigures: metrics.history };
   return loop;
 }
+
+/** Trials, schedules and snapshots start no pass: their watches only say that the next one must read them. */
+const watchesIn = (scope: Scope): readonly Watched[] => [
+  { kind: etcdClusters, scope },
+  ...[pods, configMaps].map((kind) => ({ kind, scope: { ...scope, labels: { [labels.name]: historyAppName } } })),
+  { kind: pods, scope: { ...scope, labels: trialLabels } },
+  { kind: etcdSnapshots, scope, optional: true },
+  { kind: etcdSnapshotSchedules, scope, optional: true },
+];
 
 /** Undefined for a cluster without a history, which gets no pass. Other changes wait for the next pass, at most 5 s. */
 const whatCounts = ({ metadata, spec, status }: Changed): string | undefined =>

@@ -26,6 +26,7 @@ import { idOf } from './recorder-pod.ts';
 import { recorderOf } from './recorder.ts';
 import { trialLabels } from './trial-pod.ts';
 import { dueSchedule } from './trials.ts';
+import { neverReuse, type Reuse } from './watched-reads.ts';
 
 export interface HistorySources extends PassSources {
   readonly agents: AgentSource;
@@ -50,12 +51,13 @@ interface Listed {
 export async function observeHistory(
   sources: HistorySources,
   at: Required<Name>,
+  reuse: Reuse = neverReuse,
 ): Promise<ObservedHistory | undefined> {
   const { kube, last } = sources;
   const key = `${at.namespace}/${at.name}`;
-  const stored = await orAbsent(kube.get(etcdClusters, at));
+  const stored = await orAbsent(reuse(etcdClusters, at.name, () => kube.get(etcdClusters, at)));
   const cluster = isThere(stored) ? { ...stored, spec: withDefaults(stored.spec) } : undefined;
-  const objects = cluster && (await objectsOf(sources, at, cluster));
+  const objects = cluster && (await objectsOf(sources, at, cluster, reuse));
   if (objects?.cluster.spec.backup?.history !== undefined) return withRecorder(sources, key, objects);
   last.delete(key);
   return objects;
@@ -84,16 +86,27 @@ function withHeard(o: ObservedHistory, earlier: Heard | undefined): ObservedHist
   return earlier !== undefined && completeTime === undefined && trouble === undefined ? { ...o, heard: earlier } : o;
 }
 
-async function objectsOf(sources: HistorySources, at: Required<Name>, cluster: EtcdCluster): Promise<ObservedHistory> {
+async function objectsOf(
+  sources: HistorySources,
+  at: Required<Name>,
+  cluster: EtcdCluster,
+  reuse: Reuse,
+): Promise<ObservedHistory> {
   const { kube, agents, now } = sources;
   const { namespace, name } = at;
-  const [recorders, published, program, volume, bases, ofTrials] = await Promise.all([
-    kube.list(pods, { namespace, labels: { [labels.records]: name }, cached: true }),
-    orUnknown(kube.get(configMaps, { namespace, name: historyNoteName(name) })),
-    programOf(kube, agents),
+  const [recorders, published, { program }, volume, bases, ofTrials] = await Promise.all([
+    reuse(pods, `recorders of ${name}`, () =>
+      kube.list(pods, { namespace, labels: { [labels.records]: name }, cached: true }),
+    ),
+    orUnknown(reuse(configMaps, name, () => kube.get(configMaps, { namespace, name: historyNoteName(name) }))),
+    reuse(pods, 'program', async () => ({ program: await programOf(kube, agents) })),
     volumeOf(kube, namespace, cluster),
-    orUnknown(kube.list(etcdSnapshots, { namespace, labels: { [labels.baseOf]: name }, cached: true })),
-    trialsOf(kube, cluster),
+    orUnknown(
+      reuse(etcdSnapshots, name, () =>
+        kube.list(etcdSnapshots, { namespace, labels: { [labels.baseOf]: name }, cached: true }),
+      ),
+    ),
+    trialsOf(kube, cluster, reuse),
   ]);
   return withoutUndefined<ObservedHistory>({
     now: now(),
@@ -109,11 +122,15 @@ async function objectsOf(sources: HistorySources, at: Required<Name>, cluster: E
   });
 }
 
-async function trialsOf(kube: Kube, cluster: EtcdCluster): Promise<Pick<ObservedHistory, 'schedules' | 'trials'>> {
+async function trialsOf(
+  kube: Kube,
+  cluster: EtcdCluster,
+  reuse: Reuse,
+): Promise<Pick<ObservedHistory, 'schedules' | 'trials'>> {
   const { namespace, name } = idOf(cluster);
   const [{ items }, listed] = await Promise.all([
-    kube.list(pods, { namespace, labels: trialLabels, cached: true }),
-    orUnknown(kube.list(etcdSnapshotSchedules, { namespace, cached: true })),
+    reuse(pods, 'trials', () => kube.list(pods, { namespace, labels: trialLabels, cached: true })),
+    orUnknown(reuse(etcdSnapshotSchedules, 'all', () => kube.list(etcdSnapshotSchedules, { namespace, cached: true }))),
   ]);
   const trials = items.filter((pod) => isOwnedBy(cluster, pod));
   if (cluster.spec.backup?.history === undefined) return { trials, schedules: [] };

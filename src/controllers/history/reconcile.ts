@@ -13,13 +13,16 @@ import type { PassPorts } from '../passes.ts';
 import { baseSteps, type BaseStep } from './bases.ts';
 import { observeHistory, type HistorySources } from './observe.ts';
 import type { ObservedHistory } from './observed.ts';
-import { ownedBy } from './recorder-pod.ts';
+import { idOf, ownedBy } from './recorder-pod.ts';
 import { recorderSteps, type RecorderStep } from './recorder.ts';
 import { eventsOf, figuresOf, noteOf, stopped } from './report.ts';
 import { trialSteps, type TrialStep } from './trials.ts';
 import type { Refusals } from './verdict.ts';
+import type { WatchedReads } from './watched-reads.ts';
 
 export interface HistoryPorts extends PassPorts<HistorySources> {
+  /** Absent: each pass reads everything. */
+  readonly reads?: WatchedReads;
   /** For the metrics. Undefined: the cluster has no history. */
   readonly onFigures: (key: string, figures: HistoryFigures | undefined) => void;
 }
@@ -30,16 +33,30 @@ const nextPassMs = 5_000;
 /** `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcileHistory(ports: HistoryPorts, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
-  const o = await observeHistory(ports.sources, { namespace, name });
+  const o = await observeAgainToAct(ports, { namespace, name });
   const isOn = o?.cluster.spec.backup?.history !== undefined;
   ports.onFigures(key, isOn ? figuresOf(o) : undefined);
   if (o === undefined) return;
   if (!isOn) return stop(ports, o);
-  await publish(ports, o, await act(ports, namespace, [...recorderSteps(o), ...baseSteps(o), ...trialSteps(o)]));
+  await publish(ports, o, await act(ports, namespace, stepsOf(o)));
   ports.later(key, nextPassMs);
 }
 
 type Step = RecorderStep | BaseStep | TrialStep;
+
+const stepsOf = (o: ObservedHistory): readonly Step[] => [...recorderSteps(o), ...baseSteps(o), ...trialSteps(o)];
+
+/** Earlier answers are good enough for the note, whose write names the resourceVersion. */
+async function observeAgainToAct(
+  { sources, reads }: HistoryPorts,
+  where: Required<Name>,
+): Promise<ObservedHistory | undefined> {
+  if (reads === undefined) return observeHistory(sources, where);
+  const o = await observeHistory(sources, where, reads.of(where.namespace));
+  if (o?.cluster.spec.backup?.history === undefined) reads.forget(where.namespace);
+  else if (stepsOf(o).length === 0) return o;
+  return observeHistory(sources, where);
+}
 
 /** A step that Kubernetes refuses holds up no other one. The next pass tries it again. */
 async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: readonly Step[]): Promise<Refusals> {
@@ -86,7 +103,7 @@ async function publish(ports: HistoryPorts, o: ObservedHistory, refused: Refusal
   const note = noteOf(o, refused);
   if (note === undefined) return;
   ports.mayWrite(o.cluster.metadata?.namespace ?? '');
-  await writeNote(ports.kube, o, note);
+  await writeNote(ports.kube, o, note).finally(() => ports.reads?.forget(idOf(o.cluster).namespace, configMaps));
   for (const event of eventsOf(o, note)) ports.onNews(o.cluster, event);
 }
 

@@ -7,6 +7,7 @@ import { natureOf } from '../../crd/reasons.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Told } from '../../kube/events.ts';
 import { pods } from '../../kube/objects.ts';
+import { same } from '../../values/same.ts';
 import { createOneOf } from '../agent-create.ts';
 import type { Controller, ControllerOptions } from '../loop.ts';
 import { startController, type SmallController } from '../passes.ts';
@@ -21,6 +22,7 @@ import { reportOperation } from './report.ts';
 export const operationController: SmallController<'operation', ObservedOperation, OperationPlan, OperationSources> = {
   subject: 'operation',
   kind: etcdOperations,
+  restsMs: (operation, change) => (change === 'DELETED' ? Infinity : restsMs(operation, Date.now())),
   observe: observeOperation,
   plan: (o) => untilAccepted(o, planOperation(o)),
   report: reportOperation,
@@ -33,6 +35,15 @@ export const operationController: SmallController<'operation', ObservedOperation
 
 export const startOperations = (options: ControllerOptions & Pick<OperationSources, 'agents'>): Controller =>
   startController(options, operationController, { kube: options.kube, agents: options.agents, now: () => Date.now() });
+
+/** An operation that is over needs a pass for an edit, and at the end of its time to live. */
+function restsMs(operation: EtcdOperation, now: number): number {
+  if (operation.status?.completionTime === undefined || missingNote(operation) !== undefined) return 0;
+  const o = { now, operation, pods: {} };
+  const plan = planOperation(o);
+  if (plan.kind !== 'over' || !same(reportOperation(o, plan), operation.status)) return 0;
+  return nextOperationPassMs(o, plan) ?? Infinity;
+}
 
 /** The status is written before the Pod. It keeps a refusal until a Pod exists: each change of the status causes an Event, and another pass. */
 function untilAccepted({ operation: { status } }: ObservedOperation, plan: OperationPlan): OperationPlan {
@@ -79,12 +90,9 @@ async function actOnAgents({ kube, mayWrite }: Writer, namespace: string, plan: 
 const inProgressMs = 1_000;
 const idleMs = 5_000;
 
-/** Longer timers overflow in Node. */
-const longestMs = 3_600_000;
-
 /** The controller does not watch the cluster, so passes follow by time. Waits for a person or for the spec are checked less often. */
 function nextOperationPassMs({ now }: ObservedOperation, plan: OperationPlan): number | undefined {
-  if (plan.kind === 'over') return plan.until === undefined ? undefined : Math.min(plan.until - now, longestMs);
+  if (plan.kind === 'over') return plan.until === undefined ? undefined : plan.until - now;
   if (plan.kind === 'succeeded' || plan.kind === 'refused' || plan.kind === 'failed') return 0;
   if (plan.kind === 'delete') return undefined;
   return plan.kind === 'inProgress' && natureOf(plan.reason) !== 'purpose' ? inProgressMs : idleMs;

@@ -1,25 +1,26 @@
 // The controller of EtcdSnapshotSchedules. It creates the snapshot that is due, and deletes old ones.
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
-import { etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
-import { labels } from '../../crd/labels.ts';
+import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { KubeError } from '../../errors.ts';
 import type { Told } from '../../kube/events.ts';
 import type { Kube } from '../../kube/kube.ts';
+import type { KubeObject } from '../../kube/objects.ts';
+import type { Change } from '../../kube/watcher.ts';
 import { mergePatch } from '../../values/merge-patch.ts';
-import type { Controller, ControllerOptions } from '../loop.ts';
-import { startController, type SmallController } from '../passes.ts';
+import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
+import { isOfKind, portsOf, runPass, type SmallController } from '../passes.ts';
 import type { Writer } from '../status.ts';
 import { observeSchedule } from './observe.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { planSchedule, type SchedulePlan, type ScheduleStep } from './plan.ts';
 import { reportSchedule } from './report.ts';
+import { Rests } from './rests.ts';
 import { snapshotOf } from './snapshot-of.ts';
 
 export const scheduleController: SmallController<'schedule', ObservedSchedule, SchedulePlan> = {
   subject: 'schedule',
   kind: etcdSnapshotSchedules,
-  related: [{ kind: etcdSnapshots, nameLabel: labels.schedule }],
   observe: observeSchedule,
   plan: planSchedule,
   report: reportSchedule,
@@ -32,8 +33,41 @@ export const scheduleController: SmallController<'schedule', ObservedSchedule, S
   nextPassMs: nextSchedulePassMs,
 };
 
-export const startSchedules = (options: ControllerOptions): Controller =>
-  startController(options, scheduleController, { kube: options.kube, now: () => Date.now() });
+export function startSchedules(options: ControllerOptions): Controller {
+  const rests = new Rests();
+  const nextPassMs = (o: ObservedSchedule, plan: SchedulePlan): number => {
+    rests.after(o, plan);
+    return nextSchedulePassMs(o, plan);
+  };
+  const loop: Loop = startLoop(options, {
+    subject: 'schedule',
+    watches: scopesOf(options.namespaces).flatMap((scope) =>
+      [etcdSnapshotSchedules, etcdSnapshots, etcdClusters].map((kind) => ({ kind, scope })),
+    ),
+    onChange(_, object, change) {
+      for (const key of concerned(rests, object, change)) {
+        rests.end(key);
+        loop.enqueue(key);
+      }
+    },
+    onLeft: (key) => rests.end(key),
+    onGap: () => rests.endAll(),
+    async pass(key) {
+      const leftMs = loop.isWatching() ? rests.leftMs(key, Date.now()) : undefined;
+      if (leftMs !== undefined) return loop.later(key, Math.min(idleMs, leftMs));
+      rests.begin(key, loop.isWatching());
+      return runPass({ ...scheduleController, nextPassMs }, ports, key);
+    },
+  });
+  const ports = portsOf(options, loop, 'schedule', { kube: options.kube, now: () => Date.now() });
+  return loop;
+}
+
+function concerned(rests: Rests, object: KubeObject, change: Change): readonly string[] {
+  if (isOfKind(etcdClusters, object)) return rests.byCluster(object, change);
+  if (isOfKind(etcdSnapshots, object)) return rests.bySnapshot(object, change);
+  return isOfKind(etcdSnapshotSchedules, object) ? rests.bySchedule(object, change) : [];
+}
 
 function scheduleEvent(status: EtcdSnapshotSchedule['status']): Told | undefined {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
@@ -71,7 +105,7 @@ async function createOnce(kube: Kube, snapshot: EtcdSnapshot): Promise<void> {
   }
 }
 
-/** The controller does not watch the cluster, so passes follow by time. */
+/** Also while a schedule rests: the clock can be set, and a watch can break. */
 const idleMs = 30_000;
 
 /** After a step, the next one can be due at once. */

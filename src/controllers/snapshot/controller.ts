@@ -1,12 +1,16 @@
 // The controller of EtcdSnapshots. It starts the agents that store, verify and delete the data.
+import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Told } from '../../kube/events.ts';
 import { pods } from '../../kube/objects.ts';
-import type { Controller, ControllerOptions } from '../loop.ts';
+import type { Change } from '../../kube/watcher.ts';
+import { keyOf, type Controller, type ControllerOptions } from '../loop.ts';
 import { startController, type SmallController } from '../passes.ts';
 import { actOnSnapshot } from './act.ts';
+import { keepsSettingsLater } from './assess/state.ts';
 import { agentAppName } from './desired/agent-pod.ts';
+import { settingsAt } from './desired/kept-settings.ts';
 import { observeSnapshot, type SnapshotSources } from './observe.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import { paced, planSnapshot, rests } from './plan.ts';
@@ -18,7 +22,6 @@ export const snapshotController: SmallController<'snapshot', ObservedSnapshot, S
   subject: 'snapshot',
   kind: etcdSnapshots,
   related: [{ kind: pods, labels: { [labels.name]: agentAppName }, nameLabel: labels.snapshot }],
-  rests,
   paced,
   observe: observeSnapshot,
   plan: planSnapshot,
@@ -33,8 +36,20 @@ export const snapshotController: SmallController<'snapshot', ObservedSnapshot, S
 
 export type SnapshotOptions = ControllerOptions & Pick<SnapshotSources, 'agents'>;
 
-export const startSnapshots = (options: SnapshotOptions): Controller =>
-  startController(options, snapshotController, { kube: options.kube, agents: options.agents, now: () => Date.now() });
+export function startSnapshots(options: SnapshotOptions): Controller {
+  const sources = { kube: options.kube, agents: options.agents, now: () => Date.now() };
+  /** The snapshots of a cluster share their kept settings. So when a watch begins, one pass serves them all. */
+  const kept = new Set<string>();
+  const restsMs = (snapshot: EtcdSnapshot, change: Change): number => {
+    if (!rests(snapshot)) return 0;
+    const key = keyOf({ metadata: settingsAt(snapshot) });
+    if (change === 'DELETED') kept.delete(key);
+    if (!keepsSettingsLater(snapshot) || change === 'DELETED' || (change === 'ADDED' && kept.has(key))) return Infinity;
+    kept.add(key);
+    return 0;
+  };
+  return startController(options, { ...snapshotController, restsMs }, sources);
+}
 
 function snapshotEvent({ progress }: SnapshotPlan): Told | undefined {
   if (progress === undefined) return undefined;

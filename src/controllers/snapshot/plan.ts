@@ -7,7 +7,7 @@ import { deletion } from './rules/deletion.ts';
 import { finding } from './rules/finding.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import type { SnapshotPlan } from './progress.ts';
-import { hasFinalizer, isBeingDeleted, isEdited, isOver, keepsSettingsLater, placeOf } from './assess/state.ts';
+import { hasFinalizer, isBeingDeleted, isEdited, isOver, placeOf } from './assess/state.ts';
 import { withKeptSettings } from './rules/settings.ts';
 import { taking } from './rules/taking.ts';
 
@@ -42,11 +42,10 @@ function withNote({ snapshot, isSought }: ObservedSnapshot, plan: SnapshotPlan):
   return note === undefined ? plan : { ...plan, steps: [...plan.steps, { kind: 'NoteOrigin', note }] };
 }
 
-/** A pass would change nothing. A Pod that is left asks for its own pass. */
+/** A pass would change nothing but the kept settings. A Pod that is left asks for its own pass. */
 export const rests = (snapshot: EtcdSnapshot): boolean =>
   isOver(snapshot) &&
   !isEdited(snapshot) &&
-  !keepsSettingsLater(snapshot) &&
   planSnapshot({ now: 0, snapshot, agents: [], members: [] }).steps.length === 0;
 
 /** All snapshots that only wait have 50 passes in a second together, so a new one does not wait behind them. */

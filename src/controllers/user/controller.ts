@@ -1,10 +1,12 @@
 // The controller of EtcdUsers. It writes their Secret and their status, and never talks to etcd: a rule of the cluster makes the users.
+import { clusterOfUser } from '../../crd/access.ts';
 import type { EtcdUser } from '../../crd/etcduser.ts';
 import { grantsName } from '../../crd/grants.ts';
 import { etcdClusters, etcdUsers } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import { configMaps, type KubeObject } from '../../kube/objects.ts';
 import type { Change, Watched } from '../../kube/watcher.ts';
+import { hash } from '../../values/hash.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds, togetherMs } from '../../values/time.ts';
 import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
@@ -42,8 +44,9 @@ function nextPassMs({ now, user }: ObservedUser, { step, replaces, reason }: Use
   if (step !== undefined || replaces === true) return 0;
   const ready = user.status?.conditions?.find(({ type }) => type === 'Ready');
   const isOld = ready?.reason === reason && now - milliseconds(ready.lastTransitionTime) >= togetherMs;
-  // All at the same moment, so that they share the reads of their cluster.
-  return unwatched.includes(reason) && !isOld ? soonMs : idleMs - (now % idleMs);
+  // The users of a cluster at the same moment, so that they share its reads. Each cluster has a moment of its own.
+  const moment = Number.parseInt(hash(clusterOfUser(user)).slice(0, 6), 16);
+  return unwatched.includes(reason) && !isOld ? soonMs : idleMs - ((now + moment) % idleMs);
 }
 
 /** `watched`: the EtcdUser as its watch has it. While nothing is to do, a pass reads only its Secret. Before a write, it reads again. */

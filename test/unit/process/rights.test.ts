@@ -79,7 +79,7 @@ async function life(): Promise<Iterable<string>> {
   const retention = { whenDeleted: 'Delete', whenScaled: 'Delete', whenReplaced: 'Delete' } as const;
   await settled(ground, { size: 3, storage: { storageClassName: 'some', retention } });
   const operator = new Operator(ground);
-  operator.memory.noteSchedule(`${at.namespace}/${at.name}`);
+  operator.memory.noteSchedule(`${at.namespace}/${at.name}`, 'prod/nightly');
   await changeAll(ground, operator);
   await loseMember(ground, operator);
   await restartAll(ground, operator);

@@ -45,7 +45,8 @@ export async function observeGrants(
   if (remembered.reads !== undefined && o.auth === last?.auth) return last?.grants;
   const notes = grantsIn(o.cluster.metadata?.name ?? '', configMaps);
   if (!isConcerned(o, notes, remembered)) return undefined;
-  const listed = await listUsers(sources, o.cluster, remembered.consistent !== true);
+  const listed =
+    stillListed(sources, remembered) ?? (await listUsers(sources, o.cluster, remembered.consistent !== true));
   const ending = stillEnding(listed, last);
   const facts = withoutUndefined<GrantFacts>({ ...listed, notes, found: {}, ending });
   return withAccounts(sources, asked, { ...o, grants: facts }, last);
@@ -63,6 +64,13 @@ async function withAccounts(
   const known = withoutUndefined<GrantFacts>({ ...o.grants, seed, found: settledAccounts(o, last) });
   const found = await readAccounts(sources, endpointOf(via), { ...o, grants: known });
   return withEnding(sources.kube, o, { ...known, found });
+}
+
+/** The list has the EtcdUsers of all clusters, so each cluster makes it only after a change. */
+function stillListed({ namespaces = [] }: Sources, { reads, last }: Remembered): ListedUsers | undefined {
+  if (reads === undefined || last?.grants === undefined) return undefined;
+  const { users, listed } = last.grants;
+  return listed === 'all' || (listed.length > 0 && listed.length === namespaces.length) ? { users, listed } : undefined;
 }
 
 const stillEnding = ({ users }: ListedUsers, last: Seen | undefined): readonly string[] =>

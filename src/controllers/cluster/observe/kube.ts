@@ -1,11 +1,10 @@
 // What an observation reads from Kubernetes: all objects of one cluster, read in parallel.
 import { withDefaults } from '../../../crd/defaults.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
-import type { EtcdOperation } from '../../../crd/etcdoperation.ts';
-import { etcdClusters, etcdOperations } from '../../../crd/kinds.ts';
+import { etcdClusters } from '../../../crd/kinds.ts';
 import { labels } from '../../../crd/labels.ts';
 import { KubeError } from '../../../errors.ts';
-import { orAbsent, orUnknown } from '../../../kube/absent.ts';
+import { orAbsent } from '../../../kube/absent.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
 import {
   budgets,
@@ -20,6 +19,7 @@ import {
   type Pod,
   type Service,
 } from '../../../kube/objects.ts';
+import { OpenOperations } from '../../open-operations.ts';
 import type { Logs } from '../observed/image-pod.ts';
 import { openTasks, type Task } from '../observed/operation.ts';
 import type { Around, FoundClaims, FoundPods } from './by-name.ts';
@@ -58,6 +58,7 @@ export async function observeLabelled(
   kube: Kube,
   at: Required<Name>,
   cached: boolean,
+  open = new OpenOperations(),
 ): Promise<Labelled | Denied | undefined> {
   const { namespace, name } = at;
   const mine = { namespace, labels: { [labels.cluster]: name }, cached };
@@ -69,7 +70,7 @@ export async function observeLabelled(
       kube.list(configMaps, mine),
       kube.list(services, mine),
       orAbsent(kube.get(budgets, at)),
-      operationsOf(kube, at, cached),
+      open.of(kube, at, cached),
     ]),
   ]);
   if (cluster.status === 'rejected') throw cluster.reason;
@@ -93,16 +94,6 @@ export async function observeLabelled(
 const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;
 const isFeeder = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.feeds] !== undefined;
 const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.restores] !== undefined;
-
-/** Without the CRD of EtcdOperations, or without the permission to list them, the operator works as if there were none. */
-async function operationsOf(
-  kube: Kube,
-  { namespace, name }: Required<Name>,
-  cached: boolean,
-): Promise<readonly EtcdOperation[]> {
-  const found = await orUnknown(kube.list(etcdOperations, { namespace, cached }));
-  return (found?.items ?? []).filter(({ spec }) => spec.clusterName === name);
-}
 
 const withAllDefaults = (cluster: EtcdCluster): EtcdCluster => ({ ...cluster, spec: withDefaults(cluster.spec) });
 

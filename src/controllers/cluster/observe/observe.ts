@@ -12,6 +12,7 @@ import { aborted } from '../../../values/aborted.ts';
 import { same } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { AgentSource } from '../../agent-program.ts';
+import type { OpenOperations } from '../../open-operations.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
 import { authNotesIn } from '../observed/auth.ts';
 import { certificatesIn } from '../observed/certificates.ts';
@@ -51,6 +52,8 @@ export interface Sources {
   readonly feeders: Feeders;
   readonly settings: Settings;
   readonly agents: AgentSource;
+  /** Default: each read of a cluster lists the EtcdOperations of its namespace. */
+  readonly operations?: OpenOperations;
   /** The namespaces that the operator watches. Default: all. */
   readonly namespaces?: readonly string[];
   /** For a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
@@ -92,7 +95,8 @@ export async function observeCluster(
   remembered: Remembered,
 ): Promise<Observation | Denied | 'outdated' | undefined> {
   const { outdated } = remembered;
-  const found = remembered.reads ?? (await observeLabelled(sources.kube, at, remembered.consistent !== true));
+  const found =
+    remembered.reads ?? (await observeLabelled(sources.kube, at, remembered.consistent !== true, sources.operations));
   if (found === undefined || 'denied' in found) return found;
   const labelled = { ...found, cluster: withKnownSpec(found.cluster, remembered.last) };
   try {

@@ -1,0 +1,252 @@
+// Finished EtcdOperations and EtcdSnapshots cost no request while they rest: the running controllers against fakes, with timers that the test moves.
+import { mock } from 'node:test';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { startCertificates } from '../../../src/controllers/certificates/controller.ts';
+import { startClusters } from '../../../src/controllers/cluster/controller.ts';
+import { startHistories } from '../../../src/controllers/history/controller.ts';
+import type { Controller, ControllerOptions } from '../../../src/controllers/loop.ts';
+import { startOperations } from '../../../src/controllers/operation/controller.ts';
+import { startSchedules } from '../../../src/controllers/schedule/controller.ts';
+import { startSnapshots } from '../../../src/controllers/snapshot/controller.ts';
+import type { EtcdOperationSpec } from '../../../src/crd/etcdoperation.ts';
+import { etcdClusters, etcdOperations, etcdSnapshots, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
+import { annotations, labels, snapshotFinalizer } from '../../../src/crd/labels.ts';
+import { missingNote } from '../../../src/crd/origin.ts';
+import { KubeError } from '../../../src/errors.ts';
+import type { Kube } from '../../../src/kube/kube.ts';
+import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
+import { createLog } from '../../../src/process/log.ts';
+import { createMetrics } from '../../../src/process/metrics.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
+import { agents } from '../../support/agents.ts';
+import { Certificates, tlsSpec, withCertificates } from '../../support/certificates.ts';
+import { settle } from '../../support/fake-clock.ts';
+import { recording } from '../../support/history-ground.ts';
+import { apply } from '../../support/lifecycle.ts';
+import { untilSettled } from '../../support/loop-end.ts';
+import { at, Ground, guardedKube, Operator } from '../../support/loop.ts';
+import { restartSpec } from '../../support/operations.ts';
+import { complete, ScheduleGround } from '../../support/schedules.ts';
+import { destination, SnapshotGround, snapshotSpec } from '../../support/snapshots.ts';
+import { settings } from '../desired/example.ts';
+
+type AnyGround = Pick<Ground, 'kube' | 'others' | 'now'>;
+
+let controllers: Controller[];
+/** The reads of EtcdOperations and EtcdSnapshots, such as `list EtcdSnapshot`. */
+let reads: string[];
+/** All other reads. */
+let otherReads: string[];
+
+beforeEach(() => void ([controllers, reads, otherReads] = [[], [], []]));
+afterEach(async () => {
+  await Promise.all(controllers.map((controller) => controller.stop()));
+  mock.reset();
+});
+
+async function start(ground: AnyGround, ...starts: readonly ((options: ControllerOptions) => Controller)[]) {
+  mock.timers.enable({ now: ground.now, apis: ['setTimeout', 'Date'] });
+  mock.method(performance, 'now', () => ground.now);
+  const count = (verb: string, { kind }: Kind<KubeObject>) =>
+    ([etcdOperations.kind, etcdSnapshots.kind].includes(kind) ? reads : otherReads).push(`${verb} ${kind}`);
+  const kube: Kube = {
+    ...guardedKube(
+      () => ground.kube,
+      (_, go) => go(),
+    ),
+    get: (kind, name) => ground.kube.get(kind, name).finally(() => count('get', kind)),
+    list: (kind, scope) => ground.kube.list(kind, scope).finally(() => count('list', kind)),
+  };
+  const options: ControllerOptions = {
+    kube,
+    writer: kube,
+    namespaces: [],
+    worksIn: () => Promise.resolve(true),
+    mayWrite: () => undefined,
+    events: { record: () => undefined, flush: () => Promise.resolve() },
+    log: createLog('silent'),
+    metrics: createMetrics(),
+  };
+  controllers = starts.map((each) => each(options));
+  await wait(ground, 60);
+}
+
+/** Resolves to the reads of EtcdOperations and EtcdSnapshots in this time. */
+async function wait(ground: AnyGround, seconds: number, meanwhile?: () => Promise<unknown>): Promise<string[]> {
+  const before = reads.length;
+  await meanwhile?.();
+  await settle();
+  const stepMs = seconds > 60 ? 5_000 : 1_000;
+  for (let left = seconds * 1000; left > 0; left -= stepMs) {
+    ground.kube.bookmark();
+    ground.now += stepMs;
+    mock.timers.tick(stepMs);
+    await settle();
+  }
+  return reads.slice(before);
+}
+
+/** Each watch begins again, and reports all objects as added. */
+const expire = ({ kube }: AnyGround) => Promise.resolve(kube.endWatches(new KubeError('Expired', 'too old')));
+
+const many = 40;
+
+async function finish<T extends KubeObject>({ others }: AnyGround, kind: Kind<T>, object: T, status: object) {
+  const created = await others.create(kind, object);
+  const name = { ...at, name: created.metadata?.name ?? '' };
+  const reported = { metadata: {}, status: { observedGeneration: 1, result: 'Succeeded', ...status } };
+  await others.patch(kind, name, reported, 'status');
+  const note = missingNote(created, Object(status).location) ?? '';
+  await others.patch(kind, name, { metadata: { annotations: { [annotations.origin]: note } } });
+}
+
+async function finishedOperations(ground: AnyGround, changes: Partial<EtcdOperationSpec> = {}): Promise<void> {
+  for (let n = 0; n < many; n += 1) {
+    const operation = { metadata: { ...at, name: `done-${String(n)}` }, spec: restartSpec(changes) };
+    await finish(ground, etcdOperations, operation, { completionTime: rfc3339(ground.now) });
+  }
+}
+
+async function finishedSnapshots(ground: AnyGround, its: Record<string, string> = {}): Promise<void> {
+  for (let n = 0; n < many; n += 1) {
+    const [name, time] = [`done-${String(n)}`, rfc3339(ground.now - 1000 * (n + 1))];
+    const metadata = { ...at, name, labels: its, finalizers: [snapshotFinalizer] };
+    const status = { ...complete, startTime: time, completionTime: time, location: { destination, manifest: name } };
+    await finish(ground, etcdSnapshots, { metadata, spec: snapshotSpec({ deletionPolicy: 'Delete' }) }, status);
+  }
+}
+
+describe('the controller of operations', () => {
+  const operations = (options: ControllerOptions) => startOperations({ ...options, agents });
+
+  test('reads none at its start, while they rest, and when its watch begins again', async () => {
+    const ground = new Ground();
+    await finishedOperations(ground);
+    await start(ground, operations);
+    await wait(ground, 7_200, () => expire(ground));
+    expect(reads).toEqual([]);
+  });
+
+  test('reads one with a time to live only to delete it', async () => {
+    const ground = new Ground();
+    await finishedOperations(ground, { ttlAfterFinished: '3h' });
+    await start(ground, operations);
+    await wait(ground, 3 * 3_600 - 90);
+    expect(reads).toEqual([]);
+    expect(await wait(ground, 60)).toHaveLength(many);
+    expect((await ground.others.list(etcdOperations, {})).items).toEqual([]);
+  });
+});
+
+test('the controller of snapshots reads one for each cluster, and none when its watch begins again', async () => {
+  const ground = new SnapshotGround();
+  await ground.createCluster();
+  await finishedSnapshots(ground);
+  await start(ground, (options) => startSnapshots({ ...options, agents }));
+  await wait(ground, 600, () => expire(ground));
+  expect(reads).toEqual(['get EtcdSnapshot']);
+});
+
+describe('a cluster with TLS', () => {
+  async function running() {
+    const ground = new Ground();
+    await apply(ground, { size: 3, tls: tlsSpec('Require', 'Disabled') });
+    const both = withCertificates(new Operator(ground), new Certificates(ground));
+    await untilSettled(ground, both);
+    await finishedOperations(ground);
+    await start(
+      ground,
+      (options) => startClusters({ ...options, etcd: ground.etcd, settings, agents }),
+      (options) => startCertificates({ ...options, domain: 'cluster.local' }),
+      (options) => startOperations({ ...options, agents }),
+    );
+    const touch = () => ground.others.patch(etcdClusters, at, { metadata: { annotations: { touched: 'yes' } } });
+    await wait(ground, 600);
+    return { ground, touch };
+  }
+
+  test('lists no operations while it rests or changes, and once for each controller after a gap', async () => {
+    const { ground, touch } = await running();
+    expect(reads.length).toBeLessThanOrEqual(6);
+    expect(await wait(ground, 900, touch)).toEqual([]);
+    expect((await wait(ground, 900, () => expire(ground))).length).toBeLessThanOrEqual(6);
+  });
+
+  test.each([
+    ['that its watch reports', () => Promise.resolve()],
+    ['that is created in a gap of its watch', expire],
+  ])('carries out an operation %s', async (_, before) => {
+    const { ground } = await running();
+    const [name, spec] = [{ ...at, name: 'new' }, restartSpec({ type: 'CheckIntegrity' })];
+    await wait(ground, 30, () =>
+      before(ground).then(() => ground.others.create(etcdOperations, { metadata: name, spec })),
+    );
+    expect((await ground.others.get(etcdOperations, name)).status).toMatchObject({ result: 'Succeeded' });
+  });
+});
+
+describe('a schedule', () => {
+  async function running() {
+    const ground = new ScheduleGround();
+    await ground.create({ schedule: '0 13 * * *', retention: { last: 2 * many } });
+    await finishedSnapshots(ground, { [labels.schedule]: 'nightly' });
+    await start(ground, startSchedules);
+    return ground;
+  }
+
+  test('makes no request until its next run, which is on time', async () => {
+    const ground = await running();
+    expect(reads.length).toBeLessThanOrEqual(4);
+    otherReads = [];
+    expect([await wait(ground, 3_535), otherReads]).toEqual([[], []]);
+    await wait(ground, 5);
+    expect(await ground.names()).toContain('nightly-20260101-1300');
+  });
+
+  test('lists once after a gap in a watch', async () => {
+    const ground = await running();
+    expect((await wait(ground, 600, () => expire(ground))).length).toBeLessThanOrEqual(3);
+  });
+
+  test('reports a snapshot that somebody else takes, and a cluster that is deleted', async () => {
+    const ground = await running();
+    await ground.others.create(etcdSnapshots, { metadata: { ...at, name: 'by-hand' }, spec: snapshotSpec() });
+    await wait(ground, 1, () => ground.end());
+    expect((await ground.schedule()).status?.lastSnapshot).toBe('by-hand');
+    await wait(ground, 1, async () => ground.others.remove(etcdClusters, at));
+    expect((await ground.schedule()).status?.conditions?.[0]?.reason).toBe('ClusterNotFound');
+  });
+
+  test('reports a snapshot that is deleted in a gap of its watch', async () => {
+    const ground = await running();
+    await expire(ground);
+    await wait(ground, 60, async () => ground.others.remove(etcdSnapshots, { ...at, name: 'done-0' }));
+    expect((await ground.others.get(etcdSnapshotSchedules, { ...at, name: 'nightly' })).status?.lastSnapshot).toBe(
+      'done-1',
+    );
+  });
+});
+
+describe('a history', () => {
+  async function running() {
+    const { ground } = await recording();
+    await finishedSnapshots(ground);
+    await start(ground, (options) => startHistories({ ...options, agents }));
+    return ground;
+  }
+
+  const ofVolume = ['get PersistentVolumeClaim', 'list Pod'];
+
+  test('lists no snapshots while it records, and reads little besides the log', async () => {
+    const ground = await running();
+    otherReads = [];
+    expect(await wait(ground, 600)).toEqual([]);
+    expect(new Set(otherReads)).toEqual(new Set(['get ConfigMap', ...ofVolume]));
+  });
+
+  test('takes one base when the recorder needs one', async () => {
+    const ground = await running();
+    await wait(ground, 60, () => ground.says({ needsBaseSince: rfc3339(ground.now) }));
+    expect(await ground.bases()).toHaveLength(1);
+  });
+});
