@@ -849,3 +849,10 @@ test/contract/standby-source.test.ts:
   - the password of a source goes over https if any of its URLs has https
 test/unit/agent/feed-parts.test.ts:
   - only a client with the key gets the base, and gives orders
+test/unit/cluster/loop-rest.test.ts:
+  - a rest ends when an answer of a member differs
+  - no cluster rests beyond a time at which its plan changes
+  - no cluster rests while it has an object that no watch reports
+test/unit/process/finished-objects.test.ts:
+  - a new operation ends the proof that a cluster has none
+  - a gap in a watch ends the rest of a schedule
