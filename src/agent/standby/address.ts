@@ -54,7 +54,9 @@ export async function whyNoEtcd(at: Address, identity: Identity | undefined): Pr
   try {
     const isEtcd = (await pageAt(at, '/version', identity)).text.includes('etcdserver');
     if (!isEtcd && identity === undefined && (await speaksTLS(at))) return needsHTTPS(at);
-    return isEtcd && (await pageAt(at, '/members', identity)).status !== 200 ? silent('it serves no gRPC') : other;
+    return isEtcd && (await pageAt(at, '/members', identity)).status !== 200
+      ? silent('it is too busy, or serves no gRPC')
+      : other;
   } catch (error) {
     const code = String(Object(error).code);
     if (/^(?:ECONNREFUSED|ETIMEDOUT|E(?:HOST|NET)\w+|DeadlineExceeded)$/.test(code)) return silent(error);

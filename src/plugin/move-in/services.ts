@@ -31,10 +31,21 @@ export function servicesOf(found: Installation, settings: Settings): Finding<rea
     spec: moved,
     notes: [
       ...noteIf(moved.length === 0, 'Do', none),
+      ...moved.flatMap((service) => portNotes(service, settings)),
       ...headless.flatMap((service) => headlessNotes(found, settings, service)),
       ...policyNotes(found),
     ],
   };
+}
+
+/** A Service keeps its ports when it moves. */
+function portNotes(service: Service, settings: Settings): readonly Note[] {
+  const { port, targetPort = port } = clientPortOf(service, settings) ?? {};
+  return noteIf(
+    !['client', '2379'].includes(String(targetPort)),
+    'Do',
+    `The Service ${nameOf(service)} leads to the port ${String(targetPort)}, which the new members lack. Its targetPort must be 2379 or client, also at the old members.`,
+  );
 }
 
 function headlessNotes(found: Installation, { container }: Settings, service: Service): readonly Note[] {

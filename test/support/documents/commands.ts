@@ -62,7 +62,8 @@ const ofOthers =
   /^kubectl (?:-n argocd|get prometheuses|-n \S+ label servicemonitor|apply --server-side -k manifests\/monitoring)/;
 
 /** These need an etcd of others. */
-const ofMove = /^kubectl (?:apply -f shop\.yaml|-n prod \w+ statefulset\/)/;
+const ofMove =
+  /^kubectl (?:apply -f shop\.yaml|-n prod \w+ (?:statefulset\/|etcdcluster\/shop --for=condition=ReadyToSwitch))/;
 
 export function placeOf({ text }: Command): Place {
   if (/^(npm (run|test)|kubectl etcdc)\b/.test(text)) return 'help';
@@ -91,6 +92,7 @@ export const notRun: Readonly<Record<string, string>> = {
   'tar ': 'the scenario `plugin-released` runs the built plugin',
   'kubectl apply -f shop.yaml': 'the scenario `move-in-bitnami` does the same',
   'kubectl -n prod get statefulset/': 'only reads',
+  'kubectl -n prod wait etcdcluster/shop ': 'only reads',
   'kubectl -n prod delete statefulset/': 'the scenario `move-in-bitnami` runs it from the status',
   'etcdctl ': 'ends a fence. test/contract/standby-faults.test.ts makes the same calls',
   'curl ': 'the scenario `plugin` asks the same page of the operator',
