@@ -12,7 +12,7 @@ const older = numbered('fleet-older-', 3);
 
 /** etcd accepts a new member only when the voters have been connected for 5 s. */
 const connectedMs = 6_000;
-const betweenLossesMs = 10_000;
+const beforeLossMs = 30_000;
 const progressMs = 30_000;
 
 /** The target is for this number of clusters. */
@@ -30,7 +30,7 @@ export async function measureCreation(fleet: Fleet): Promise<void> {
   const created = new AbortController();
   const creating = createAll(fleet).finally(() => created.abort());
   const [, meanwhile] = await Promise.all([creating, loseMembers(fleet, created.signal)]);
-  note({ title: 'a lost member is replaced during the creation, s', values: meanwhile });
+  if (meanwhile.length > 0) note({ title: 'a lost member is replaced during the creation, s', values: meanwhile });
 }
 
 async function createAll({ api, clusters, namespaces, note }: Fleet): Promise<void> {
@@ -55,16 +55,14 @@ async function createAll({ api, clusters, namespaces, note }: Fleet): Promise<vo
   console.log(`seconds of CPU: ${inWords(cpu)}`);
 }
 
-/** One after another, until the signal. Resolves to the seconds of each repair. */
+/** One in each older cluster, until the signal. Resolves to the seconds of each repair. */
 async function loseMembers(fleet: Fleet, signal: AbortSignal): Promise<number[]> {
   const times: number[] = [];
-  await sleep(connectedMs);
-  while (!signal.aborted) {
-    const namespace = older[times.length % older.length] ?? '';
-    await fleet.clusters.settle([namespace]);
+  for (const namespace of older) {
+    await sleep(beforeLossMs, undefined, { signal }).catch(() => undefined);
+    if (signal.aborted) break;
     times.push(await replaceMember(fleet, namespace));
     console.log(`a lost member is replaced after ${times.at(-1)?.toFixed(1)} s`);
-    await sleep(betweenLossesMs, undefined, { signal }).catch(() => undefined);
   }
   return times;
 }
