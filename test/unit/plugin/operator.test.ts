@@ -1,0 +1,33 @@
+// Which Pod of the operator the plugin asks.
+import { expect, test } from '@jest/globals';
+import { allShares, shareOf, writtenTable } from '../../../src/kube/share-table.ts';
+import { Kubectl } from '../../../src/plugin/kubectl.ts';
+import { replicaOf } from '../../../src/plugin/operator.ts';
+
+const [leader, other] = ['operator-a-0123abcd', 'operator-b-4567abcd'];
+const owners = allShares.map((share) => (share === shareOf('prod') ? other : leader));
+
+class WithLeases extends Kubectl {
+  readonly #holder: string;
+
+  constructor(holder: string) {
+    super([]);
+    this.#holder = holder;
+  }
+
+  override read(words: readonly string[]): Promise<string> {
+    const shared = {
+      metadata: { annotations: writtenTable({ leader, owners, notes: {} }) },
+      spec: { holderIdentity: this.#holder, renewTime: new Date().toISOString() },
+    };
+    const ofNamespace = { spec: { holderIdentity: 'home/operator' } };
+    return Promise.resolve(JSON.stringify(words.includes('--namespace=home') ? shared : ofNamespace));
+  }
+}
+
+test.each([
+  ['the one that has the share of the namespace', leader, 'operator-b'],
+  ['the holder, if that is an older operator', 'older-89abcdef', 'older'],
+])('%s', async (_, holder, pod) => {
+  expect(await replicaOf(new WithLeases(holder), 'prod')).toEqual({ namespace: 'home', pod });
+});
