@@ -128,13 +128,14 @@ async function kill(teams: readonly Trial[], logs: Logs): Promise<void> {
   const team = await teamWhere(teams, () => true);
   const { api, local, namespace } = team;
   const victim = { namespace: operatorNamespace, name: podOf(await worker(team)) };
+  const followed = followLog(team, victim.name, logs);
+  followed.catch(() => undefined);
   await noneIsForgotten(teams, 'the first edit');
   await local?.signalPod(victim, 'SIGKILL');
   for (const { metadata } of await api.list(pods, { namespace }))
     await api.delete(pods, { namespace, name: metadata.name });
   await noneIsForgotten(teams, 'the kill');
-  const last = ['logs', '--previous', victim.name, ...ofOperator];
-  keep(await until('the log of the killed replica', async () => ({ is: await team.kubectl(last) })), logs);
+  await followed;
   await shared(team);
 }
 
