@@ -2,6 +2,7 @@
 // After SIGTERM it finishes the running passes, and hands its shares over.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import v8 from 'node:v8';
 import type { AgentSource } from './controllers/agent-program.ts';
 import { startCertificates } from './controllers/certificates/controller.ts';
 import { identitiesFrom } from './controllers/certificates/identities.ts';
@@ -49,6 +50,8 @@ interface Running {
 const writeDeadlineMs = 4_000;
 
 async function main(): Promise<void> {
+  // V8 lets its heap grow to four times what lives there. Not on the command line, which agents get too.
+  v8.setFlagsFromString('--heap-growing-percent=30');
   const config = readConfig(process.argv.slice(2), process.env);
   const log = createLog(config.logLevel);
   const metrics = createMetrics();
@@ -211,10 +214,10 @@ const agentsOf = ({ ownPod, agentImage, settings }: Config): AgentSource => ({
   ...(agentImage === undefined ? {} : { image: agentImage }),
 });
 
-const etcdClient = ({ etcdCall: observeCall }: Metrics, kube: KubeClient) =>
+const etcdClient = (metrics: Metrics, kube: KubeClient) =>
   createEtcd({
     findIdentity: identitiesFrom(kube, () => monotonicClock.now()),
-    observeCall,
+    observeCall: (call, seconds, code) => metrics.etcdCall(call, seconds, code),
     deadlines: { change: writeDeadlineMs },
   });
 

@@ -855,4 +855,3 @@ test/unit/cluster/loop-rest.test.ts:
   - no cluster rests while it has an object that no watch reports
 test/unit/process/finished-objects.test.ts:
   - a new operation ends the proof that a cluster has none
-  - a gap in a watch ends the rest of a schedule
