@@ -1,6 +1,5 @@
 // A move whose switch is taken back once. And the same move, while the operator, the feeder, the leader of the source and a member of the
 // copy are killed in each phase.
-import { switchFinalizer } from '../../src/crd/labels.ts';
 import type { StandbyPhase } from '../../src/crd/phases.ts';
 import { getCluster, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { promise } from '../support/e2e/failures.ts';
@@ -81,7 +80,7 @@ const phaseCome = (trial: Trial, phase: StandbyPhase): Promise<unknown> =>
     phaseOf(seen) === phase ? { is: true } : { seen: String(phaseOf(seen)) },
   );
 
-/** A member that stands still gets none of the last writes. It stops just before the fence, when the operator sets its finalizer. */
+/** A member that stands still gets none of the last writes. It stops when the phase is Fencing: earlier, no switch would begin. */
 async function failingSwitch(trial: Trial, name: string, meanwhile?: () => Promise<void>): Promise<void> {
   const member = (await memberPods(trial, copy)).at(-1);
   promise(member !== undefined, 'no member runs');
@@ -93,9 +92,7 @@ async function failingSwitch(trial: Trial, name: string, meanwhile?: () => Promi
     container: 'etcd',
   });
   trial.atEnd(() => Promise.resolve(send?.('SIGCONT')));
-  const stopped = untilCluster(trial, copy, 'to begin the switch', ({ metadata }) =>
-    metadata.finalizers?.includes(switchFinalizer) === true ? { is: send?.('SIGSTOP') } : { seen: 'no finalizer' },
-  );
+  const stopped = phaseCome(trial, 'Fencing').then(() => send?.('SIGSTOP'));
   const ended = untilMove(
     trial,
     'the end of the failed switch',
