@@ -183,7 +183,8 @@ Examples
   },
   bench: {
     summary: 'measures time, memory and CPU, and writes docs/benchmarks.md',
-    text: `Usage: npm run bench [-- --only NAME[,NAME...]] [--runs N] [--minutes N] [--clusters N] [--replicas N]
+    text: `Usage: npm run bench [-- --only NAME[,NAME...]] [--runs N] [--minutes N] [--clusters N]
+                     [--replicas N]
 
 Measures on a local cluster, and prints the figures. Run it on a machine that does nothing else.
 docs/benchmarks.md holds one run on one machine, so only a run of all benchmarks writes that page.
@@ -210,7 +211,7 @@ Benchmarks
   restore             runs snapshot
   history             what a recorder costs and loses, and how long a restore replays
   idle                memory, CPU and API requests of the operator when nothing happens
-  fleet               300 simulated clusters: creation, repairs meanwhile, rest, and a killed replica
+  fleet               300 simulated clusters: creation, repairs meanwhile, rest, a killed replica
   standby             a copy follows under 500 writes a second, and takes over. Only with --only
 
 Benchmarks that are gone. The command measures nothing for them, and names the test of their subject
