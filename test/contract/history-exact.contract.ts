@@ -82,6 +82,7 @@ export function exactContract(minor: Minor): void {
         for (const n of [1, 2]) await recording.put(`${lease}/${n}`, 'v', { lease });
       await call('lease/revoke', { ID: '2' });
       await recording.until(async () => (await call('kv/range', { key: base64('1/1') })).kvs === undefined);
+      await recording.stored();
       const { entries } = await recording.entries();
       expect(entries).toContainEqual(expect.objectContaining({ kind: 'Grant', lease: -4n, ttl: 600n }));
     });
