@@ -1,8 +1,6 @@
 // Starts the controller of EtcdClusters: which objects it watches, and how it reports to log, Events and metrics.
 import { feeders } from '../../agent/standby/ask-feeder.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/etcdoperation.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
 import { etcdClusters, etcdOperations, etcdSnapshotSchedules, etcdUsers } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
@@ -129,14 +127,14 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
   const changed: LoopOptions['onChange'] = (kind, object, change) => {
     if (kind === nodes) return nodeChanged(object, change);
     // Whoever writes an EtcdUser can name any namespace, and a pass would take the Lease there.
-    if (isUser(object))
+    if (isOfKind(etcdUsers, object))
       return memory.users.note(object, change).forEach((key) => memory.knows(key) && enqueue(key, change));
     if (kind === pods) podChanged(object, change);
     const key = clusterKeyOf(object);
     if (key === undefined) return;
     if (kind === etcdSnapshotSchedules)
       return memory.noteSchedule(key, keyOf(object)).forEach((each) => enqueue(each, change));
-    if (!isCluster(object)) return enqueue(key, change);
+    if (!isOfKind(etcdClusters, object)) return enqueue(key, change);
     precedence.note(key, object, change);
     census.note(key, change !== 'DELETED');
     enqueue(key, change, object.metadata?.resourceVersion);
@@ -212,9 +210,6 @@ function watched(namespaces: readonly string[]): readonly Watched[] {
   ]);
   return [...ofScopes, { kind: nodes, scope: {}, optional: true }];
 }
-
-const isCluster = (object: KubeObject): object is EtcdCluster => object.kind === etcdClusters.kind;
-const isUser = (object: KubeObject): object is EtcdUser => object.kind === etcdUsers.kind;
 
 function clusterKeyOf(object: KubeObject & Partial<Pick<EtcdOperation, 'spec'>>): string | undefined {
   const { namespace } = object.metadata ?? {};
