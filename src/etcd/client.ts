@@ -39,7 +39,7 @@ export interface Deadlines {
   readonly glance: number;
   /** After this time without any answer, a new connection replaces the old one. */
   readonly silence: number;
-  /** So often, a new connection shows whether a cluster with TLS still lets clients in: one member after another. */
+  /** So often, a new connection shows whether a member with TLS still lets clients in. */
   readonly anew: number;
 }
 

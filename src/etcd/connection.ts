@@ -89,6 +89,9 @@ export class Connection {
 /** A connection keeps its certificate, and needs it again after a restart of the member. Certificates and CAs are renewed earlier than this. */
 const secureForMs = 600_000;
 
+/** Up to so many clusters with TLS, the handshakes with all members need less than a tenth of a core. */
+const fewClusters = 100;
+
 interface Open {
   readonly at: Endpoint;
   readonly connection: Connection;
@@ -113,7 +116,7 @@ export class Connections {
   readonly #groups = new Map<string | undefined, Group>();
   readonly #anewMs: number;
 
-  /** `anewMs`: the time between two new connections to a cluster with TLS. */
+  /** `anewMs`: the time between two new connections to a member with TLS, or in a large fleet to its cluster. */
   constructor(find: FindIdentity, anewMs: number) {
     this.#find = find;
     this.#anewMs = anewMs;
@@ -146,10 +149,12 @@ export class Connections {
     return group;
   }
 
-  /** A handshake costs as much as two calls, and the members of a cluster show the same certificate. So they take turns. */
+  /** A handshake costs as much as two calls, and the members of a cluster show the same certificate. So in a large fleet they take turns. */
   #hasTurn({ certificate, group, triedAt }: Open): boolean {
     const isDue = (since: number, turns: number) => Math.abs(Date.now() - since) >= turns * this.#anewMs;
-    return certificate !== undefined && isDue(group.triedAt, 1) && isDue(triedAt, group.members.size);
+    if (certificate === undefined) return false;
+    if (this.#groups.size <= fewClusters) return isDue(triedAt, 1);
+    return isDue(group.triedAt, 1) && isDue(triedAt, group.members.size);
   }
 
   /** What one member refuses, the others probably refuse too. */

@@ -38,7 +38,7 @@ function answer(stream: ServerHttp2Stream, body: Buffer): void {
 }
 
 describe('three members with TLS', () => {
-  async function secured() {
+  async function secured(otherClusters = 0) {
     let now = Date.now();
     const clock = jest.spyOn(Date, 'now').mockImplementation(() => now);
     ends.push(() => clock.mockRestore());
@@ -63,12 +63,21 @@ describe('three members with TLS', () => {
     const etcd = client({ findIdentity: () => Promise.resolve(identity) });
     const askAll = () => Promise.allSettled(all.map((at) => etcd.status(at)));
     await askAll();
+    const other = await member(3);
+    for (let each = 0; each < otherClusters; each += 1) await etcd.status({ ...other, tls: `prod/${each}` });
     tried.length = 0;
     return { state, askAll, authority, pass: (ms: number) => (now += ms) };
   }
 
-  test('get one new connection every 9 s, one after another', async () => {
-    const { state, askAll, pass } = await secured();
+  test('each get a new connection every 9 s', async () => {
+    const { state, askAll, pass } = await secured(99);
+    pass(9_000);
+    while (state.tried.length < 3) await askAll();
+    expect(state.tried.toSorted((a, b) => a - b)).toEqual([0, 1, 2]);
+  });
+
+  test('take turns beside 100 other clusters: one new connection every 9 s', async () => {
+    const { state, askAll, pass } = await secured(100);
     pass(18_000);
     for (const tries of [1, 2, 3]) {
       pass(9_000);
@@ -79,7 +88,7 @@ describe('three members with TLS', () => {
   });
 
   test('are all tried as soon as one refuses', async () => {
-    const { state, askAll, pass, authority } = await secured();
+    const { state, askAll, pass, authority } = await secured(100);
     state.context = createSecureContext({ cert: authority.certificate, key: authority.key });
     pass(27_000);
     let answers = await askAll();
