@@ -1,4 +1,5 @@
 // One connection to one member of the source. Each answer must come from that member.
+import { setTimeout as delay } from 'node:timers/promises';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { EtcdError } from '../../../errors.ts';
 import { Call } from '../../../etcd/call.ts';
@@ -8,6 +9,7 @@ import { KV } from '../../../etcd/gen/rpc_pb.ts';
 import { Watch, WatchRequestSchema, WatchResponseSchema } from '../../../etcd/gen/stream_pb.ts';
 import type { WatchRequest, WatchResponse } from '../../../etcd/gen/stream_pb.ts';
 import { etcdError } from '../../../etcd/grpc-errors.ts';
+import { Gathering } from './gathering.ts';
 
 /** Longer than an election. After this, another member gets its turn. */
 export const answerMs = 3_000;
@@ -44,10 +46,11 @@ export class Line implements Disposable {
 
   /** All events from this revision on. Call it right after a linearizable read, which logs in. */
   async *watch(startRevision: bigint): AsyncGenerator<WatchResponse> {
+    const gathering = new Gathering();
     const stream = this.#connection.client.makeBidiStreamRequest(
       `/${Watch.typeName}/${Watch.method.watch.name}`,
       (request: WatchRequest) => Buffer.from(toBinary(WatchRequestSchema, request)),
-      (bytes) => fromBinary(WatchResponseSchema, bytes),
+      (bytes) => ({ answer: fromBinary(WatchResponseSchema, bytes), size: bytes.length }),
       // Without the wish for a leader, a member that is cut off from the others is silent for ever.
       this.call().streamMetadata(true),
     );
@@ -60,14 +63,18 @@ export class Line implements Disposable {
     askForNext();
     const createRequest = { key: zero, rangeEnd: zero, startRevision, fragment: true };
     stream.write(create(WatchRequestSchema, { createRequest }));
-    const answers: AsyncIterable<WatchResponse> = stream;
-    for await (const answer of answers) {
+    const answers: AsyncIterable<{ readonly answer: WatchResponse; readonly size: number }> = stream;
+    let askedAt = performance.now();
+    for await (const { answer, size } of answers) {
+      const pauseMs = gathering.pauseAfter(size, performance.now() - askedAt);
       const { clusterId, memberId } = answer.header ?? {};
       if (clusterId !== this.#at.clusterID || memberId !== this.memberID) {
         throw new EtcdError('WrongMember', 'another member answers the watch');
       }
       askForNext();
       yield answer;
+      if (pauseMs > 0) await delay(pauseMs);
+      askedAt = performance.now();
     }
     throw new EtcdError('Unavailable', 'the member has ended the watch');
   }
