@@ -15,7 +15,8 @@ import type { Load, Surroundings } from './history.ts';
 export interface Recorded {
   readonly cpuPercent: number;
   readonly peakMB: number;
-  readonly memberPercent: number;
+  /** What each member needs more than without a recorder. */
+  readonly memberPercents: readonly number[];
   /** From the oldest acknowledged write that is missing until the loss. */
   readonly lostMs: number;
 }
@@ -33,31 +34,40 @@ export async function measureRecorder(around: Surroundings): Promise<Recorded> {
   const members = recording.members.map((place) => () => memberSeconds(place));
   using writer = write(recording, around.load);
   await sleep(warmMs);
-  const alone = await percentsOf(members);
-
-  const { destination, recipients } = around;
-  const { child, pid, peakMB } = startAgent(around, { ...recording.task, destination, recipients, intervalMs });
-  let lost: number;
-  let percents: readonly number[];
-  try {
-    createInterface(child.stdout).on('line', (line) => (recording.state = JSON.parse(line).history));
+  // Before and after, because what a member needs by itself changes while its data grows.
+  const before = await percentsOf(members, measuredMs / 2);
+  const recorded = await withRecorder(around, recording, async (pid) => {
     await recording.base();
     await sleep(warmMs);
-    percents = await percentsOf([() => cpuSeconds(pid), ...members]);
+    return percentsOf([() => cpuSeconds(pid), ...members], measuredMs);
+  });
+  const after = await percentsOf(members, measuredMs / 2);
+  const { result: lost } = await withRecorder(around, recording, async () => {
+    await sleep(warmMs / 2);
     await beforeNextSegment(recording);
-  } finally {
-    lost = Date.now();
-    child.kill('SIGKILL');
-  }
+    return Date.now();
+  });
   await Promise.all(recording.members.map((place) => ground.stop(place)));
   const { revision } = (await recording.replayed(undefined, join(around.root, identitiesFolder))).hash;
-  const [cpuPercent = 0, ...beside] = percents;
+  const [cpuPercent = 0, ...beside] = recorded.result;
   return {
     cpuPercent,
-    peakMB: await peakMB,
-    memberPercent: Math.max(...beside.map((percent, at) => percent - (alone[at] ?? 0))),
+    peakMB: await recorded.peakMB,
+    memberPercents: beside.map((percent, at) => percent - ((before[at] ?? 0) + (after[at] ?? 0)) / 2),
     lostMs: lost - (writer.acknowledged.find((each) => each.revision > revision)?.time ?? lost),
   };
+}
+
+/** The recorder is killed at the end. */
+async function withRecorder<T>(around: Surroundings, recording: Recording, use: (pid: number) => Promise<T>) {
+  const { destination, recipients } = around;
+  const { child, pid, peakMB } = startAgent(around, { ...recording.task, destination, recipients, intervalMs });
+  try {
+    createInterface(child.stdout).on('line', (line) => (recording.state = JSON.parse(line).history));
+    return { result: await use(pid), peakMB };
+  } finally {
+    child.kill('SIGKILL');
+  }
 }
 
 /** With the generator of a CheckPerformance. */
@@ -81,11 +91,11 @@ function write({ members }: Recording, { perSecond, write: next }: Load) {
   return { acknowledged, [Symbol.dispose]: () => stack.dispose() };
 }
 
-async function percentsOf(clocks: readonly (() => Promise<number>)[]): Promise<readonly number[]> {
+async function percentsOf(clocks: readonly (() => Promise<number>)[], ms: number): Promise<readonly number[]> {
   const read = () => Promise.all(clocks.map((clock) => clock()));
   const before = await read();
-  await sleep(measuredMs);
-  return (await read()).map((seconds, at) => ((seconds - (before[at] ?? 0)) / (measuredMs / 1000)) * 100);
+  await sleep(ms);
+  return (await read()).map((seconds, at) => ((seconds - (before[at] ?? 0)) / (ms / 1000)) * 100);
 }
 
 async function memberSeconds({ host }: Place): Promise<number> {

@@ -43,10 +43,16 @@ export async function measureHistory(runs: number, report: (line: string) => voi
     for (let run = 0; run < runs; run += 1) all.push(await withEmptyStore(app, measureRecorder));
     report('history: the recorder is measured, the replay follows');
     const replays = await withEmptyStore(app, (around) => measureReplay(around, runs));
+    const members = all.map((each) => each.memberPercents);
     return [
       { title: 'recorder, % of a core', values: all.map((each) => each.cpuPercent), most: 10 },
       { title: 'recorder at its peak, MB', values: all.map((each) => each.peakMB), most: 160 },
-      { title: 'the member that pays most, % of a core more', values: all.map((each) => each.memberPercent), most: 2 },
+      {
+        title: 'the member that pays most, % of a core more',
+        values: members.map((each) => Math.max(...each)),
+        most: 2,
+      },
+      { title: 'the member that pays least, % of a core more', values: members.map((each) => Math.min(...each)) },
       {
         title: 'writes missing after the loss of everything, s',
         values: all.map((each) => each.lostMs / 1000),
