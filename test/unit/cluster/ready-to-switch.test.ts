@@ -1,7 +1,7 @@
 // The condition ReadyToSwitch has all that a switch lacks, and what is left to the user afterwards.
 import { expect, test } from '@jest/globals';
 import type { CopyState } from '../../../src/agent/standby/feed-task.ts';
-import { obstaclesOf } from '../../../src/controllers/cluster/gates/ready-to-switch.ts';
+import { obstaclesOf, tasksAfterwards } from '../../../src/controllers/cluster/gates/ready-to-switch.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
@@ -32,6 +32,30 @@ const conditionOf = (o: Observed) => statusIn(o).conditions?.find(({ type }) => 
 const ofService = feederSays(({ answering = [] }) => ({
   answering: [...answering, { address: '10.96.0.7', url: 'http://old:2379', memberID: 'old-0' }],
 }));
+
+/** The feeder logs in with the Secret `old`. */
+const rootIn = (name: string, username = 'root'): readonly Modifier[] => [
+  sourceIs({ hasAuth: true }),
+  withSpec({
+    auth: { enabled: true, rootPasswordSecret: { name, key: 'password' } },
+    standby: {
+      source: 'Endpoints',
+      services: ['old'],
+      endpoints: { urls: ['http://old:2379'], username, passwordSecret: { name: 'old', key: 'password' } },
+    },
+  }),
+];
+
+test.each([
+  ['that the feeder logs in with', rootIn('old'), [], []],
+  ['of another Secret', rootIn('other'), ['AuthDiffers'], []],
+  ['that nobody has tried', rootIn('other', 'copier'), [], [expect.stringContaining('the password in Secret other')]],
+])('the password of root %s', (_, modifiers, reasons, tasks) => {
+  const o = readyCopy(...modifiers);
+  const found = obstaclesOf(o).filter(({ reason }) => reason === 'AuthDiffers');
+  expect([found.map(({ reason }) => reason), tasksAfterwards(o)]).toEqual([reasons, tasks]);
+  expect(found.flatMap(faultsOf)).toEqual([]);
+});
 
 test.each<[string, readonly string[], ...Modifier[]]>([
   ['nothing is missing', []],

@@ -36,7 +36,7 @@ export function obstaclesOf(o: Observed): readonly Obstacle[] {
     ...schemes(o),
     ...(source === undefined
       ? []
-      : [...findings(source), ...alarms(o, source), ...quota(o, source), ...users(o, source)]),
+      : [...findings(source), ...alarms(o, source), ...quota(o, source), ...users(o, source), ...rootPassword(o)]),
     ...serviceObstacles(o),
     ...strangers(o),
     ...unpausedSource(o),
@@ -137,6 +137,36 @@ function users(o: Observed, { hasAuth }: SourceState): readonly Obstacle[] {
       );
 }
 
+/** The only password that is known to be right is the one that the feeder logs in with. */
+function rootSecrets({ cluster: { spec }, standby }: Observed) {
+  const { username, passwordSecret } = spec.standby?.endpoints ?? {};
+  const { enabled, rootPasswordSecret } = spec.auth ?? {};
+  const hasAuth = standby?.state?.source?.hasAuth;
+  return {
+    wanted: enabled === true && hasAuth === true ? rootPasswordSecret : undefined,
+    proven: username === 'root' ? passwordSecret : undefined,
+  };
+}
+
+function rootPassword(o: Observed): readonly Obstacle[] {
+  const { wanted, proven } = rootSecrets(o);
+  return when(
+    wanted !== undefined && proven !== undefined && (wanted.name !== proven.name || wanted.key !== proven.key),
+    'AuthDiffers',
+    'After the takeover, root would get the password of another Secret, and its clients could be locked out.',
+    'Give spec.auth.rootPasswordSecret the name and key of spec.standby.endpoints.passwordSecret until the switch is complete.',
+  );
+}
+
+function uncheckedPassword(o: Observed): readonly string[] {
+  const { wanted, proven } = rootSecrets(o);
+  return wanted === undefined || proven !== undefined
+    ? []
+    : [
+        `After the takeover, root gets the password in Secret ${wanted.name}. Make sure that it is the one of the source.`,
+      ];
+}
+
 /** The members must get all of this while the source accepts no writes. The feeder looks at the source once a second. */
 const mostBehindMs = 3_000;
 
@@ -198,6 +228,7 @@ export function tasksAfterwards(o: Observed): readonly string[] {
       : [
           `The operator cannot stop the source at ${listedShortly(elsewhere.toSorted())}. Stop it right after the takeover.`,
         ]),
+    ...uncheckedPassword(o),
     ...leftBehind(o),
     ...(movesClients(o)
       ? []
