@@ -820,6 +820,7 @@ test/unit/cluster/loop-switch-losses.test.ts:
   - after the loss of most members in a takeover, the status offers the source only if no client was let in
 test/unit/cluster/loop-switch-services.test.ts:
   - a Service that the operator is not allowed to change stops the switch before the fence
+  - an old Pod that the operator is not allowed to delete stops the switch before the fence
 test/unit/cluster/rules/switch.test.ts:
   - the members do not take over if the source has accepted a write behind the fence
   - a Switch runs once, for its cluster ID, and begins within a minute or never
@@ -834,6 +835,7 @@ test/unit/kube/overload.test.ts:
 test/unit/cluster/ready-to-switch.test.ts:
   - no switch begins from an EtcdCluster that is not paused, or with a Service of another application
   - the status names the writes that the source has accepted after the takeover
+  - no switch begins that would give root another password than the one that the feeder logs in with
 test/contract/standby-move.contract.ts:
   - a move loses no acknowledged write, and no password that was changed while the copy followed
   - a client with a simple token of the source logs in again at the copy

@@ -2,7 +2,7 @@
 import { KubeError, Throttled } from '../errors.ts';
 import { monotonicClock } from './clock.ts';
 import { KnownVersions } from './known-versions.ts';
-import type { Kube, List, ListOptions, Name, Patch, Subresource, WatchEvent, WatchOptions } from './kube.ts';
+import type { Deletion, Kube, List, ListOptions, Name, Patch, Subresource, WatchEvent, WatchOptions } from './kube.ts';
 import { pods, type Kind, type KubeObject } from './objects.ts';
 import { collectionPath, objectPath, selectorOf, type Query } from './paths.ts';
 import { Pressure } from './pressure.ts';
@@ -156,9 +156,10 @@ class Client implements Kube {
     return this.#write('patch', kind, at, { method: 'PATCH', path, body, contentType });
   }
 
-  async delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, gracePeriodSeconds?: number): Promise<void> {
-    const options = { preconditions: { uid }, propagationPolicy: 'Background', gracePeriodSeconds };
-    const body = { apiVersion: 'v1', kind: 'DeleteOptions', ...options };
+  async delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how: Deletion = {}): Promise<void> {
+    const options = { preconditions: { uid }, propagationPolicy: 'Background', gracePeriodSeconds: how.graceSeconds };
+    // With a body, the server ignores a dry run in the query.
+    const body = { apiVersion: 'v1', kind: 'DeleteOptions', ...options, dryRun: how.dryRun && ['All'] };
     await this.#remove('delete', kind, at, { method: 'DELETE', path: objectPath(kind, at), body });
   }
 

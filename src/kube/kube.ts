@@ -53,6 +53,11 @@ export interface Patch {
   readonly data?: Readonly<Record<string, string | null>> | undefined;
 }
 
+export interface Deletion extends Pick<Patch, 'dryRun'> {
+  /** For a Pod. */
+  readonly graceSeconds?: number | undefined;
+}
+
 interface PatchedMeta extends Omit<ObjectMeta, 'labels' | 'annotations'> {
   readonly labels?: Readonly<Record<string, string | null>> | undefined;
   readonly annotations?: Readonly<Record<string, string | null>> | undefined;
@@ -78,8 +83,8 @@ export interface Kube {
   apply<T extends KubeObject>(kind: Kind<T>, object: T, subresource?: Subresource): Promise<T>;
   /** JSON merge patch. `metadata.uid` and `metadata.resourceVersion` in the patch are preconditions. */
   patch<T extends KubeObject>(kind: Kind<T>, at: Name, patch: Patch, subresource?: Subresource): Promise<T>;
-  /** Deletes the object with exactly this UID, never by force. Fails with NotFound if the object does not exist. `graceSeconds`: for a Pod. */
-  delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, graceSeconds?: number): Promise<void>;
+  /** Deletes the object with exactly this UID, never by force. Fails with NotFound if the object does not exist. */
+  delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how?: Deletion): Promise<void>;
   /**
    * Deletes the Pod with exactly this UID as `kubectl drain` does: only if its disruption budget allows it. The budget counts the
    * eviction at once. Otherwise the call fails with DisruptionBudget.

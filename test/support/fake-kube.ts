@@ -2,6 +2,7 @@
 // and acts as everybody else (kubelet, users) through asOther(), which counts as nobody's write.
 import { KubeError } from '../../src/errors.ts';
 import type {
+  Deletion,
   Kube,
   List,
   ListOptions,
@@ -163,8 +164,8 @@ export class FakeKube implements Kube {
     return this.#view.patch(kind, at, patch, subresource);
   }
 
-  delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, graceSeconds?: number): Promise<void> {
-    return this.#view.delete(kind, at, uid, graceSeconds);
+  delete<T extends KubeObject>(kind: Kind<T>, at: Name, uid: string, how?: Deletion): Promise<void> {
+    return this.#view.delete(kind, at, uid, how);
   }
 
   evict(at: Name, uid: string): Promise<void> {
@@ -254,8 +255,12 @@ function viewOf(server: FakeServer, manager: string, pass: Through): Kube {
       ),
     patch: async (kind, at, patch, subresource) =>
       frozen(through(call('patch', kind, at, subresource), () => server.patch(kind, at, patch, subresource))),
-    delete: async (kind, at, uid, grace) =>
-      through(call('delete', kind, at), () => server.delete(kind, at, uid, 'Background', grace)),
+    delete: async (kind, at, uid, { graceSeconds, dryRun } = {}) =>
+      through(call('delete', kind, at), () =>
+        dryRun === true
+          ? void server.patch(kind, at, { dryRun, metadata: { uid } })
+          : server.delete(kind, at, uid, 'Background', graceSeconds),
+      ),
     log: async (at, container, lastLines) => through(call('log', pods, at), () => server.log(at, container, lastLines)),
     evict: async (at, uid) => through(call('evict', pods, at), () => server.evict(at, uid)),
     watch: (kind, options) =>

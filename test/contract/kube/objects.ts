@@ -216,6 +216,12 @@ export function objectCases(tools: Tools): void {
       await expect(again).rejects.toMatchObject({ code: 'NotFound' });
     });
 
+    test('as a dry run deletes nothing', async () => {
+      const map = await tools.makeMap();
+      await tools.kube.delete(configMaps, identity(map), uidOf(map), { dryRun: true });
+      expect(await tools.kube.get(configMaps, identity(map))).toEqual(map);
+    });
+
     test('waits for every finalizer, and goes with the last', async () => {
       const ours = 'etcdoperator.dev/test';
       const widget = await tools.makeWidget();
@@ -266,7 +272,7 @@ export function objectCases(tools: Tools): void {
       const bound = podNamed(tools.fresh('pod'));
       const spec = { containers: [], ...bound.spec, nodeName: 'absent' };
       const pod = await tools.kube.create(pods, { ...bound, spec });
-      await tools.kube.delete(pods, identity(pod), uidOf(pod), 1);
+      await tools.kube.delete(pods, identity(pod), uidOf(pod), { graceSeconds: 1 });
       expect(meta(await tools.kube.get(pods, identity(pod)))).toMatchObject({ deletionGracePeriodSeconds: 1 });
     });
 

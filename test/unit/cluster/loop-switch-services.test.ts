@@ -1,4 +1,4 @@
-// The Services of the source before a switch: the whole loop against fakes.
+// The Services and Pods of the source before a switch: the whole loop against fakes.
 import { expect, test } from '@jest/globals';
 import { services } from '../../../src/kube/objects.ts';
 import { statusIn } from '../../support/copies.ts';
@@ -7,17 +7,20 @@ import { at, Operator } from '../../support/loop.ts';
 import { operationOf, Operations } from '../../support/operations.ts';
 import { askSwitch, ready } from '../../support/ready-copy.ts';
 
-test('a Service that the operator is not allowed to change stops the switch before the fence', async () => {
+test.each([
+  ['patch', 'Service'],
+  ['delete', 'Pod'],
+] as const)('a refusal to %s an old %s stops the switch before the fence', async (verb, kind) => {
   const ground = await ready();
-  ground.kube.forbid('patch', 'Service');
+  ground.kube.forbid(verb, kind);
   await askSwitch(ground);
   const operator = new Operator(ground);
   for (let count = 0; count < 4; count += 1) await operator.pass();
   const { standby, plan } = await statusIn(ground);
   expect([ground.feeders.switch.isFenced, standby?.phase]).toEqual([false, 'Following']);
-  expect(plan?.message).toContain('patch Service prod/old');
+  expect(plan?.message).toContain(`${verb} ${kind} prod/old`);
   await new Operations(ground).pass();
-  expect((await operationOf(ground, 'go'))?.status?.conditions?.[0]?.message).toContain('patch Service prod/old');
+  expect((await operationOf(ground, 'go'))?.status?.conditions?.[0]?.message).toContain(`${verb} ${kind} prod/old`);
 });
 
 test('ReadyToSwitch names a Service for clients that would stay with the old Pods', async () => {

@@ -5,7 +5,7 @@ import { same } from '../../../values/same.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { copyMembers } from '../assess/standby.ts';
-import { canBeDeleted } from '../assess/switch.ts';
+import { answeringPods, canBeDeleted } from '../assess/switch.ts';
 import type { ClusterName } from '../desired/names.ts';
 import { memberSelector } from '../desired/services.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -55,6 +55,14 @@ export const stopSource = (o: Observed, note: SwitchStatus): readonly Step[] => 
   ...notedPods(o, note)
     .filter((pod) => !pod.deleting && canBeDeleted(o, pod))
     .map(({ name, uid }): Step => ({ kind: 'DeleteOldPod', name, uid })),
+];
+
+/** Dry runs of what a takeover does to the objects of the source. */
+export const tryTakeover = (o: Observed): readonly Step[] => [
+  ...moveServices(o, 'Try'),
+  ...answeringPods(o)
+    .filter((pod) => !pod.deleting && canBeDeleted(o, pod))
+    .map(({ name, uid }): Step => ({ kind: 'DeleteOldPod', name, uid, dryRun: true })),
 ];
 
 /** Before its Pods go: without them, the operator of the source cannot see the fence. */

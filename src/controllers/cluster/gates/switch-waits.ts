@@ -98,13 +98,17 @@ function whyNotSilent(o: Observed, note: SwitchStatus): Held {
   const isEnding = (note.pods ?? []).length > 0 && o.now - milliseconds(note.takeoverTime ?? '') < endsWithinMs;
   const addresses = [...answeringElsewhere(o), ...answeringPods(o).map(({ name }) => name)].toSorted();
   if (isEnding || addresses.length === 0) return waiting;
-  return stillAnswers(listedShortly(addresses), howToStopElsewhere(o));
+  return stillAnswers(listedShortly(addresses), howToStopRest(o));
 }
 
 /** The annotation comes first: without members, nothing else tells an EtcdCluster and its history of the takeover. */
-function howToStopElsewhere(o: Observed): string {
-  if (o.old?.cluster === undefined)
-    return 'Stop etcd there now, and for good. With systemd: `systemctl disable --now etcd`.';
+function howToStopRest(o: Observed): string {
+  if (o.old?.cluster === undefined) {
+    const here = answeringPods(o).filter(({ deleting }) => !deleting);
+    return here.length > 0
+      ? `Stop the old members now: ${howToStop(o, here)}.`
+      : 'Stop etcd there now, and for good. With systemd: `systemctl disable --now etcd`.';
+  }
   const { namespace, name, isNoted } = o.old.cluster;
   return isNoted
     ? `Stop the old members now: run \`kubectl -n ${namespace} delete pod -l ${labels.cluster}=${name} --grace-period=1\`.`

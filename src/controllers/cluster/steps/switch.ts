@@ -28,7 +28,7 @@ export type SwitchStep =
   | { readonly kind: 'RecordSwitch'; readonly note: SwitchStatus }
   | MoveService
   | { readonly kind: 'NoteReplaced'; readonly name: string; readonly uid: string; readonly note: string }
-  | { readonly kind: 'DeleteOldPod'; readonly name: string; readonly uid: string };
+  | { readonly kind: 'DeleteOldPod'; readonly name: string; readonly uid: string; readonly dryRun?: true };
 
 /** An etcd that ends waits for the open watches of its clients. */
 const graceSeconds = 1;
@@ -61,8 +61,9 @@ export const switchSteps: Definitions<SwitchStep> = {
     target: ({ name }) => name,
   },
   DeleteOldPod: {
-    execute: ({ kube }, o, { name, uid }) => kube.delete(pods, at(o, name), uid, graceSeconds),
-    words: ({ name, uid }) => `deletes the old Pod ${name} with UID ${uid}, with a grace period of 1 s`,
+    execute: ({ kube }, o, { name, uid, dryRun }) => kube.delete(pods, at(o, name), uid, { graceSeconds, dryRun }),
+    words: ({ name, uid, dryRun }) =>
+      `${dryRun === true ? 'as a dry run, ' : ''}deletes the old Pod ${name} with UID ${uid}, with a grace period of 1 s`,
     target: ({ name }) => name,
   },
 };

@@ -41,7 +41,7 @@ describe('the beginning', () => {
     'a copy that nobody has asked': { given: readyCopy() },
     'the finalizer comes first': {
       given: readyCopy(asked()),
-      says: acts('SettingFinalizer', 'MoveService old', 'SetFinalizer set'),
+      says: acts('SettingFinalizer', 'MoveService old', 'DeleteOldPod old-0', 'DeleteOldPod old-1', 'SetFinalizer set'),
     },
     'then the note, then the fence': {
       given: readyCopy(asked(), guarded),
@@ -158,6 +158,11 @@ describe('until the source is silent', () => {
       given: readyCopy(takenOver(), oldPods({ hasPVC: false }, 'old-1')),
       says,
       commands: ['kubectl -n prod delete pod old-1 --grace-period=1'],
+    },
+    'old Pods that the operator could not delete': {
+      given: readyCopy(takenOver(), after(20)),
+      says,
+      commands: ['kubectl -n prod delete pod old-0 old-1 --grace-period=1'],
     },
     'a StatefulSet has taken its Pods back': {
       given: readyCopy(takenOver(), oldPods({ owner: statefulSet })),

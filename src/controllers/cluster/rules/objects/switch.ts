@@ -12,7 +12,7 @@ import { latchedClusterID } from '../../assess/identity.ts';
 import { copyMembers } from '../../assess/standby.ts';
 import { answeringPods, feederOn, lateRevision, openSwitch } from '../../assess/switch.ts';
 import { acceptedTasks, finalizersOf } from '../../assess/wanted.ts';
-import { letClientsIn, moveServices, stopSource } from '../../gates/clients.ts';
+import { letClientsIn, moveServices, stopSource, tryTakeover } from '../../gates/clients.ts';
 import { serviceObstacles, unpausedSource } from '../../gates/old-objects.ts';
 import { interruptions, obstaclesOf, unreadyMembers } from '../../gates/ready-to-switch.ts';
 import { act, actIfAny, waitUntil, type Rule, type Verdict } from '../../gates/rule.ts';
@@ -70,12 +70,12 @@ function isDue(o: Observed, { spec, createdAt, acceptedAt = 0 }: Task): boolean 
   return isNew && spec.clusterID === latchedClusterID(o) && o.now - acceptedAt < switchBeginsWithinMs;
 }
 
-/** A policy that protects a Service must refuse now: after the takeover, its clients would have no cluster. */
+/** A policy that protects a Service or an old Pod must refuse now: after the takeover, its clients would have no cluster. */
 function setFinalizer(o: Observed, present: boolean): Verdict {
   const step: Step = { kind: 'SetFinalizer', present, finalizer: switchFinalizer };
   if (!present) return act('RemovingFinalizer', 'The operator removes the finalizer of the switch.', [step]);
   const message = 'The operator sets its finalizer: a deletion of the cluster waits for the end of the switch.';
-  const [first, ...rest] = [...moveServices(o, 'Try'), step];
+  const [first, ...rest] = [...tryTakeover(o), step];
   return act('SettingFinalizer', message, [first, ...rest]);
 }
 
