@@ -31,7 +31,7 @@ function stepOf({ spec, status }: EtcdCluster): Step | undefined {
 /** Instead of "no writes": clients use the source. Undefined after the takeover. */
 export function copyHeadline({ standby }: EtcdClusterStatus): string | undefined {
   if (standby === undefined || standby.phase === 'TakenOver') return undefined;
-  return ['Copying', 'Following'].includes(standby.phase) ? 'IS A COPY, serves no client yet' : 'SWITCHES, writes wait';
+  return ['Copying', 'Following'].includes(standby.phase) ? 'IS A COPY, serves no client yet' : 'SWITCHES, writes fail';
 }
 
 /** A table with a heading. No lines for a cluster that does not move in. */
@@ -68,7 +68,7 @@ function following({ standby }: EtcdClusterStatus, ago: Ago): string {
 function switching({ standby, switch: last }: EtcdClusterStatus, ago: Ago): string {
   const { takeoverTime, completionTime, revision } = last ?? {};
   if (takeoverTime !== undefined) return `took over ${ago(takeoverTime)}, at revision ${String(revision)}`;
-  if (standby?.phase === 'TakingOver') return 'there is no way back';
+  if (standby?.phase === 'TakingOver') return 'can no longer be taken back';
   if (standby?.phase === 'TakingBack') return 'is being taken back';
   return completionTime === undefined ? '' : `was taken back ${ago(completionTime)}`;
 }

@@ -63,7 +63,7 @@ const ofOthers =
 
 /** These need an etcd of others. */
 const ofMove =
-  /^kubectl (?:apply -f shop\.yaml|-n prod \w+ (?:statefulset\/|etcdcluster\/shop --for=condition=ReadyToSwitch))/;
+  /^kubectl (?:apply -f (?:shop|old)\.yaml|-n prod \w+ (?:statefulset\/|service\/etcd |etcd-0 |etcdcluster\/shop (?:--for=condition=ReadyToSwitch|.*standby)))/;
 
 export function placeOf({ text }: Command): Place {
   if (/^(npm (run|test)|kubectl etcdc)\b/.test(text)) return 'help';
