@@ -26,6 +26,7 @@ import { isOfKind } from '../passes.ts';
 import { Census } from './census.ts';
 import { Memory } from './memory.ts';
 import { memberOf } from './observe/join.ts';
+import type { SharedNodes } from './observe/shared-nodes.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
 import { Precedence } from './precedence.ts';
@@ -123,7 +124,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
     if (address !== undefined) etcd.forget(address);
     memory.noteEnd(clusterKeyOf(pod) ?? '');
   });
-  const nodeChanged = onNodeChange((node, change) => memory.clustersOn(node).forEach((key) => enqueue(key, change)));
+  const nodeChanged = onNodeChange(memory.nodes, (node, change) => memory.clustersOn(node).forEach((key) => enqueue(key, change)));
   const changed: LoopOptions['onChange'] = (kind, object, change) => {
     if (kind === nodes) return nodeChanged(object, change);
     // Whoever writes an EtcdUser can name any namespace, and a pass would take the Lease there.
@@ -133,7 +134,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
     const key = clusterKeyOf(object);
     if (key === undefined) return;
     if (kind === etcdSnapshotSchedules)
-      return memory.noteSchedule(key, keyOf(object)).forEach((each) => enqueue(each, change));
+      return memory.noteSchedule(key, keyOf(object), change === 'DELETED').forEach((each) => enqueue(each, change));
     if (!isOfKind(etcdClusters, object)) return enqueue(key, change);
     precedence.note(key, object, change);
     census.note(key, change !== 'DELETED');
@@ -160,6 +161,7 @@ function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessib
       agents,
       namespaces,
       operations: memory.operations,
+      nodes: memory.nodes,
       now: () => Date.now(),
     },
     actors: { kube: writer, etcd, feeders, mayWrite, onStep: (kind, result) => metrics.step(kind, result) },
@@ -249,10 +251,11 @@ export function onPodEnd(
 // remembers only those fields.
 
 /** Calls `enqueue` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
-function onNodeChange(enqueue: (node: string, change: Change) => void): (node: NodeObject, change: Change) => void {
+function onNodeChange(shared: SharedNodes, enqueue: (node: string, change: Change) => void): (node: NodeObject, change: Change) => void {
   const known = new Map<string, string>();
   return (node, change) => {
     const name = node.metadata?.name ?? '';
+    shared.noteChange(name);
     const fields = change === 'DELETED' ? '' : fieldsOf(node);
     if (known.get(name) === fields) return;
     if (fields === '') known.delete(name);

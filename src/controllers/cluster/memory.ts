@@ -12,6 +12,7 @@ import { snapshotsSeen } from './assess/upgrade-path.ts';
 import type { KubeReads } from './observe/kube.ts';
 import type { Observation, Remembered } from './observe/observe.ts';
 import type { Pulse } from './observe/pulse.ts';
+import { SharedNodes } from './observe/shared-nodes.ts';
 import { withRefusal, type RefusedPassword } from './observed/auth.ts';
 import type { RefusedStep } from './observed/grants.ts';
 import type { EarlierObservation, Observed, Timers } from './observed/observed.ts';
@@ -74,6 +75,7 @@ export class Memory {
   /** Clusters (`namespace/name`) that have, or had, a schedule. Also before the cluster exists. */
   readonly #scheduled = new Set<string>();
   readonly #clusterOfSchedule = new Map<string, string>();
+  readonly nodes = new SharedNodes();
   readonly users = new WatchedUsers();
   readonly operations = new OpenOperations(() => this.#watchesAlive());
 
@@ -176,10 +178,11 @@ export class Memory {
   }
 
   /** Returns the clusters to look at: an edit of a schedule can name another cluster. `schedule`: its `namespace/name`. */
-  noteSchedule(key: string, schedule: string): readonly string[] {
+  noteSchedule(key: string, schedule: string, isDeleted = false): readonly string[] {
     const before = this.#clusterOfSchedule.get(schedule) ?? key;
     this.#scheduled.add(key);
-    this.#clusterOfSchedule.set(schedule, key);
+    if (isDeleted) this.#clusterOfSchedule.delete(schedule);
+    else this.#clusterOfSchedule.set(schedule, key);
     return [...new Set([before, key])];
   }
 

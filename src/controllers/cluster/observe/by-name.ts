@@ -38,6 +38,7 @@ import {
   type Source,
 } from '../observed/restore.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
+import { SharedNodes } from './shared-nodes.ts';
 import { fromSnapshots } from './snapshot-lists.ts';
 import { withUsableWay } from './way-to-snapshot.ts';
 
@@ -74,10 +75,10 @@ export interface ToRead {
 }
 
 /** These kinds are cluster-wide. An operator that is installed for some namespaces is not allowed to read them, and works without them. */
-export async function observeAround(kube: Kube, toRead: ToRead): Promise<Around> {
+export async function observeAround(kube: Kube, toRead: ToRead, shared = new SharedNodes()): Promise<Around> {
   const [volumesFound, nodesFound, classesFound, protection, schedules] = await Promise.all([
     byName(toRead.volumes, (name) => optional(kube, volumes, { name })),
-    byName(toRead.nodes, (name) => optional(kube, nodes, { name })),
+    byName(toRead.nodes, (name) => shared.of(name, () => optional(kube, nodes, { name }))),
     byName(toRead.classes, (name) => optional(kube, storageClasses, { name })),
     toRead.protection ? observeProtection(kube) : undefined,
     toRead.schedulesOf && observeSchedules(kube, toRead.schedulesOf),

@@ -32,6 +32,7 @@ import { foreignMembers, isOf, joinMembers, joinSuccessor, retainedObjects, take
 import { deniedOr, observeLabelled, type Denied, type KubeReads, type Labelled } from './kube.ts';
 import { observeLogin } from './login.ts';
 import { observeOld } from './old.ts';
+import type { SharedNodes } from './shared-nodes.ts';
 import { observeStandby } from './standby.ts';
 import { observeCollectorCA } from './tracing.ts';
 import { observeTurn } from './turn.ts';
@@ -54,6 +55,8 @@ export interface Sources {
   readonly agents: AgentSource;
   /** Default: each read of a cluster lists the EtcdOperations of its namespace. */
   readonly operations?: OpenOperations;
+  /** Default: each read of a cluster reads its nodes. */
+  readonly nodes?: SharedNodes;
   /** The namespaces that the operator watches. Default: all. */
   readonly namespaces?: readonly string[];
   /** For a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
@@ -132,7 +135,7 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
   const cluster = clusterNameOf(labelled.cluster, settings.clusterDomain);
   const asked = membersToAsk(cluster, labelled, now());
   const [around, first, saved, restore, ending, login, standby] = await Promise.all([
-    remembered.reads ?? observeAround(kube, aroundToRead(cluster, labelled, remembered.scheduled)),
+    remembered.reads ?? readAround(sources, cluster, labelled, remembered),
     observeEtcd(etcd, asked),
     observeVersionSnapshot(kube, labelled.cluster),
     observeRestore(kube, agents, labelled.cluster, now()),
@@ -178,6 +181,13 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
   // The operator does not watch Services without labels, so the next observation reads them again.
   return { observed, reads: { ...whole, services: reads.services }, asked };
 }
+
+const readAround = (
+  { kube, nodes }: Sources,
+  cluster: ClusterName,
+  labelled: Labelled,
+  { scheduled, consistent }: Remembered,
+) => observeAround(kube, aroundToRead(cluster, labelled, scheduled), consistent === true ? undefined : nodes);
 
 /** A difference between the hashes of a compaction is a reason to compare all data. */
 async function withComparisons(
