@@ -124,7 +124,9 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
     if (address !== undefined) etcd.forget(address);
     memory.noteEnd(clusterKeyOf(pod) ?? '');
   });
-  const nodeChanged = onNodeChange(memory.nodes, (node, change) => memory.clustersOn(node).forEach((key) => enqueue(key, change)));
+  const nodeChanged = onNodeChange(memory.nodes, (node, change) =>
+    memory.clustersOn(node).forEach((key) => enqueue(key, change)),
+  );
   const changed: LoopOptions['onChange'] = (kind, object, change) => {
     if (kind === nodes) return nodeChanged(object, change);
     // Whoever writes an EtcdUser can name any namespace, and a pass would take the Lease there.
@@ -251,7 +253,10 @@ export function onPodEnd(
 // remembers only those fields.
 
 /** Calls `enqueue` with the name of a node that is new or deleted, or whose change matters to a Pod there. */
-function onNodeChange(shared: SharedNodes, enqueue: (node: string, change: Change) => void): (node: NodeObject, change: Change) => void {
+function onNodeChange(
+  shared: SharedNodes,
+  enqueue: (node: string, change: Change) => void,
+): (node: NodeObject, change: Change) => void {
   const known = new Map<string, string>();
   return (node, change) => {
     const name = node.metadata?.name ?? '';
