@@ -52,18 +52,19 @@ export const notedPods = ({ old }: Observed, { pods = [] }: SwitchStatus): reado
 /** Open connections stay at the old members until these end. */
 export const stopSource = (o: Observed, note: SwitchStatus): readonly Step[] => [
   ...noteReplaced(o),
-  ...notedPods(o, note)
-    .filter((pod) => !pod.deleting && canBeDeleted(o, pod))
-    .map(({ name, uid }): Step => ({ kind: 'DeleteOldPod', name, uid })),
+  ...deleteOldPods(o, notedPods(o, note)),
 ];
 
 /** Dry runs of what a takeover does to the objects of the source. */
 export const tryTakeover = (o: Observed): readonly Step[] => [
   ...moveServices(o, 'Try'),
-  ...answeringPods(o)
-    .filter((pod) => !pod.deleting && canBeDeleted(o, pod))
-    .map(({ name, uid }): Step => ({ kind: 'DeleteOldPod', name, uid, dryRun: true })),
+  ...deleteOldPods(o, answeringPods(o), { dryRun: true }),
 ];
+
+const deleteOldPods = (o: Observed, pods: readonly OldPod[], how: { readonly dryRun?: true } = {}): readonly Step[] =>
+  pods
+    .filter((pod) => !pod.deleting && canBeDeleted(o, pod))
+    .map(({ name, uid }): Step => ({ kind: 'DeleteOldPod', name, uid, ...how }));
 
 /** Before its Pods go: without them, the operator of the source cannot see the fence. */
 function noteReplaced(o: Observed): readonly Step[] {
