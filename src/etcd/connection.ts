@@ -89,7 +89,7 @@ export class Connection {
 /** A connection keeps its certificate, and needs it again after a restart of the member. Certificates and CAs are renewed earlier than this. */
 const secureForMs = 600_000;
 
-/** Up to so many clusters with TLS, the handshakes with all members need less than a tenth of a core. */
+/** Up to so many clusters with TLS, each member gets its new connection: about 30 handshakes a second. */
 const fewClusters = 100;
 
 interface Open {
