@@ -154,6 +154,9 @@ const adviceByName: ReadonlyMap<string, string> = new Map([
   ['InvalidObjectState', 'Bring the object back from its archive tier'],
 ]);
 
+/** The store refuses each request with these keys, whatever their rights are. */
+export const isAboutKeys = (error: unknown): boolean => adviceByName.get(answerIn(error).name ?? '') === checkKeys;
+
 function adviceWithoutAnswer(error: ConnectionError, { endpoint, pathStyle, bucket }: Details): string | undefined {
   const { code }: { code?: unknown } = Object(error.cause);
   // A DNS server without a way out of the cluster fails for each name that it does not know.

@@ -17,7 +17,7 @@ import { codeOf } from './failures.ts';
 import { mostParts, partSizeFor, partsOf, sendParts } from './parts.ts';
 import type { Ask } from './patience.ts';
 import type { Bucket } from './s3-bucket.ts';
-import { answerIn, isUnknownRequest, type Details } from './s3-failures.ts';
+import { answerIn, ConnectionError, isAboutKeys, isUnknownRequest, type Details } from './s3-failures.ts';
 
 export async function upload(bucket: Bucket, name: string, body: AsyncIterable<Uint8Array>, writing: Writing) {
   const partSize = partSizeFor(writing.expectedSize);
@@ -62,7 +62,7 @@ class Upload {
 
   async put(Body: Uint8Array): Promise<void> {
     const { details } = this.#bucket;
-    await this.#refuseIfTaken();
+    const refusal = await this.#refuseIfTaken();
     await withWishes(details, this.#object.Key, (wishes) =>
       withCondition((condition) =>
         withChecksum(details, (checksum) => {
@@ -73,7 +73,10 @@ class Upload {
           );
         }),
       ),
-    );
+    ).catch((error: unknown) => {
+      // A store can refuse and hang up while the body is on its way. Then Node reports only the broken connection.
+      throw error instanceof ConnectionError && isAboutKeys(refusal) ? refusal : error;
+    });
   }
 
   async send(part: Uint8Array, number: number): Promise<void> {
@@ -124,12 +127,17 @@ class Upload {
     );
   }
 
-  /** For stores that refuse or ignore the condition. Names are unique by themselves, so a key that cannot list is no obstacle. */
-  async #refuseIfTaken(): Promise<void> {
+  /**
+   * For stores that refuse or ignore the condition. Names are unique by themselves, so a key that cannot list is no obstacle:
+   * this resolves to the error of the list.
+   */
+  async #refuseIfTaken(): Promise<unknown> {
     const { Bucket, Key } = this.#object;
     const list = new ListObjectsV2Command({ Bucket, Prefix: Key, MaxKeys: 1 });
-    const found = await this.#bucket.send(list).catch(() => undefined);
-    if (found?.Contents?.[0]?.Key === Key) throw new StoreError('Exists', 'An object with this name exists');
+    const [found] = await Promise.allSettled([this.#bucket.send(list)]);
+    if (found.status === 'rejected') return found.reason;
+    if (found.value.Contents?.[0]?.Key === Key) throw new StoreError('Exists', 'An object with this name exists');
+    return undefined;
   }
 
   /** One try, and never throws: the caller has an error to report already, and the next attempt removes what stays. */

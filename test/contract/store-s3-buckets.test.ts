@@ -118,6 +118,17 @@ describe('a bucket', () => {
     await expect((await open()).write('other/db', pieces(size))).rejects.toMatchObject(refusal);
   });
 
+  test('that hangs up on a write with wrong keys names the keys', async () => {
+    ground.proxy.fault = (seen) => (isPut(seen) ? 'reset' : s3Error(403, 'SignatureDoesNotMatch'));
+    const refusal = { code: 'Refused', message: expect.stringContaining('`s3.credentialsSecret`') };
+    await expect((await open()).write('keys/db', bytesOf('text'))).rejects.toMatchObject(refusal);
+  });
+
+  test('that hangs up on a key that only writes is unreachable', async () => {
+    ground.proxy.fault = (seen) => (isPut(seen) ? 'reset' : denied);
+    await expect((await open()).write('rights/db', bytesOf('text'))).rejects.toMatchObject(failed('Unreachable'));
+  });
+
   test('gets parts that follow the size of the database, and each of them once', async () => {
     ground.proxy.fault = times(1, numbered(isPart, 2), { status: 503 });
     await (await open()).write('large/db', pieces(30 << 20), 100 * 2 ** 30);
