@@ -16,6 +16,7 @@ import { fetchSnapshot } from './fetch-snapshot.ts';
 import { findAgain } from './find-again.ts';
 import { finishRestore } from './finish-restore.ts';
 import type { HistoryLine, RecordTask } from './history/record-task.ts';
+import { standStill } from './history/follow/gathering.ts';
 import { Recorder, usualPace, usualWaitingBytes } from './history/record/recorder.ts';
 import { reopening } from './history/record/reopening.ts';
 import { readIdentity } from './identity.ts';
@@ -95,7 +96,8 @@ async function readKeys(task: KeysTask, tools: KeysTools): Promise<Answer> {
 /** The recorder tries again by itself, so its store gives up early, and the status names the trouble early. */
 async function record(task: RecordTask, stopping: AbortSignal): Promise<Answer> {
   const store = reopening(() => openStore(task.destination, storeFolders, { ...usualPatience, outageMs: 5_000 }));
-  await new Recorder(task, { store, identity, say, stopping, pace: usualPace, waitingBytes: usualWaitingBytes }).run();
+  const usual = { pace: usualPace, waitingBytes: usualWaitingBytes, standStill };
+  await new Recorder(task, { store, identity, say, stopping, ...usual }).run();
   return { ok: true };
 }
 

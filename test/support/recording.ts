@@ -2,6 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
 import { holdingsIn } from '../../src/agent/history/holdings.ts';
 import { entriesOf } from '../../src/agent/history/reader.ts';
 import type { HistoryState, RecordTask } from '../../src/agent/history/record-task.ts';
@@ -107,6 +108,8 @@ export class Recording implements AsyncDisposable {
         say: ({ history }) => (this.state = history),
         stopping: stopping.signal,
         waitingBytes: usualWaitingBytes,
+        // The test runs in the same process.
+        standStill: delay,
         ...tools,
         pace: { ...pace, ...tools.pace },
       },

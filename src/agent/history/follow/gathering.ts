@@ -23,3 +23,8 @@ export class Gathering {
     return isLittle ? gatherMs : 0;
   }
 }
+
+/** During a timer, each packet still wakes the process up. Here it sleeps, and so does all its other work. */
+export function standStill(milliseconds: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
+}

@@ -10,6 +10,7 @@ import { Watch, WatchRequestSchema, WatchResponseSchema } from '../../../etcd/ge
 import type { WatchRequest, WatchResponse } from '../../../etcd/gen/stream_pb.ts';
 import { etcdError } from '../../../etcd/grpc-errors.ts';
 import { Gathering } from './gathering.ts';
+import type { Pause } from './listener.ts';
 
 /** Longer than an election. After this, another member gets its turn. */
 export const answerMs = 3_000;
@@ -22,6 +23,8 @@ export class Line implements Disposable {
   readonly #at: Endpoint;
   readonly #connection: Connection;
   #cancel: (() => void) | undefined;
+  /** Since the last pause of the watch began. */
+  #hasCalled = false;
 
   constructor(at: Endpoint, memberID: bigint, connection: Connection) {
     this.memberID = memberID;
@@ -30,6 +33,7 @@ export class Line implements Disposable {
   }
 
   call(milliseconds = answerMs): Call {
+    this.#hasCalled = true;
     return new Call(this.#at, this.#connection, Date.now() + milliseconds);
   }
 
@@ -45,7 +49,7 @@ export class Line implements Disposable {
   }
 
   /** All events from this revision on. Call it right after a linearizable read, which logs in. */
-  async *watch(startRevision: bigint): AsyncGenerator<WatchResponse> {
+  async *watch(startRevision: bigint, pause: Pause = delay): AsyncGenerator<WatchResponse> {
     const gathering = new Gathering();
     const stream = this.#connection.client.makeBidiStreamRequest(
       `/${Watch.typeName}/${Watch.method.watch.name}`,
@@ -73,10 +77,17 @@ export class Line implements Disposable {
       }
       askForNext();
       yield answer;
-      if (pauseMs > 0) await delay(pauseMs);
+      if (pauseMs > 0) await this.#pause(pauseMs, pause);
       askedAt = performance.now();
     }
     throw new EtcdError('Unavailable', 'the member has ended the watch');
+  }
+
+  /** A look at 200 users makes 400 calls in a row. They must not each wait for a pause that stops the process. */
+  async #pause(milliseconds: number, pause: Pause): Promise<void> {
+    const isQuiet = !this.#hasCalled;
+    this.#hasCalled = false;
+    await (isQuiet ? pause(milliseconds) : delay(milliseconds));
   }
 
   [Symbol.dispose](): void {

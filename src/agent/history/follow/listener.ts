@@ -12,6 +12,8 @@ export interface Position {
   readonly time: number;
 }
 
+export type Pause = (milliseconds: number) => Promise<void> | void;
+
 export interface Listener {
   /** What follows continues nothing. The source had this revision at this time. `member`: its ID in hexadecimal. */
   begin(cause: Cause, position: Position, member: string): void;
@@ -21,6 +23,8 @@ export interface Listener {
   complete(time: number): void;
   /** The follower reads nothing until this resolves. */
   room(): Promise<void>;
+  /** For a pause of the watch, while the follower asks nothing else. Default: a timer. */
+  readonly pause?: Pause;
   /** The follower tries again. Undefined: everything works again. */
   trouble(error: EtcdError | undefined): void;
 }

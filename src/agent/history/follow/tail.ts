@@ -84,7 +84,7 @@ export class Tail {
 
   async #read(start: bigint): Promise<void> {
     const gathered: Transaction[] = [];
-    for await (const answer of this.line.watch(start)) {
+    for await (const answer of this.line.watch(start, this.#listener.pause)) {
       if (answer.canceled) throw endOf(answer);
       gather(gathered, answer.events);
       // The last transaction of a fragment can go on in the next one.

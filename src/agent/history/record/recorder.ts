@@ -9,7 +9,7 @@ import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { Chain } from '../chain.ts';
 import { Follower, type FollowerPace } from '../follow/follower.ts';
-import type { Listener, Position } from '../follow/listener.ts';
+import type { Listener, Pause, Position } from '../follow/listener.ts';
 import { Source } from '../follow/source.ts';
 import type { Part, Segment } from '../names.ts';
 import type { HistoryLine, HistoryState, RecordTask } from '../record-task.ts';
@@ -54,6 +54,8 @@ export interface RecordTools {
   readonly stopping: AbortSignal;
   readonly pace: Pace;
   readonly waitingBytes: number;
+  /** A pause of the watch while no segment waits. It can stop the whole process. */
+  readonly standStill: Pause;
 }
 
 export class Recorder {
@@ -132,7 +134,7 @@ export class Recorder {
   }
 
   #follower(position: Position | undefined): Follower {
-    const [{ cluster, salt, recipients }, { pace, stopping }] = [this.#task, this.#tools];
+    const [{ cluster, salt, recipients }, { pace, stopping, standStill }] = [this.#task, this.#tools];
     const listener: Listener = {
       begin: (cause, position, member) => {
         this.#cutter?.cutRest();
@@ -147,6 +149,7 @@ export class Recorder {
         if (this.#uploads.isEmpty) this.#completeTime = Math.max(this.#completeTime, this.#cutter?.cutTime ?? 0);
       },
       room: () => this.#uploads.room(),
+      pause: (ms) => (this.#uploads.isEmpty ? standStill(ms) : delay(ms)),
       trouble: (error) =>
         error === undefined ? this.#troubles.clear('following') : this.#troubles.note('following', error),
     };
