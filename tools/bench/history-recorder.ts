@@ -34,7 +34,6 @@ export async function measureRecorder(around: Surroundings): Promise<Recorded> {
   const members = recording.members.map((place) => () => memberSeconds(place));
   using writer = write(recording, around.load);
   await sleep(warmMs);
-  // Before and after, because what a member needs by itself changes while its data grows.
   const before = await percentsOf(members, measuredMs / 2);
   const recorded = await withRecorder(around, recording, async (pid) => {
     await recording.base();
@@ -53,9 +52,21 @@ export async function measureRecorder(around: Surroundings): Promise<Recorded> {
   return {
     cpuPercent,
     peakMB: await recorded.peakMB,
-    memberPercents: beside.map((percent, at) => percent - ((before[at] ?? 0) + (after[at] ?? 0)) / 2),
+    memberPercents: moreThan(
+      before.map((percent, at) => (percent + (after[at] ?? 0)) / 2),
+      beside,
+    ),
     lostMs: lost - (writer.acknowledged.find((each) => each.revision > revision)?.time ?? lost),
   };
+}
+
+/**
+ * The speed of a shared machine changes by a fifth within a minute, which is more than a recorder costs. The member whose need has grown least
+ * shows that change: a recorder asks only one member, and that one asks the leader.
+ */
+function moreThan(alone: readonly number[], beside: readonly number[]): readonly number[] {
+  const slowness = Math.min(...beside.map((percent, at) => percent / (alone[at] ?? 0)));
+  return beside.map((percent, at) => percent - (alone[at] ?? 0) * slowness);
 }
 
 /** The recorder is killed at the end. */

@@ -52,7 +52,6 @@ export async function measureHistory(runs: number, report: (line: string) => voi
         values: members.map((each) => Math.max(...each)),
         most: 2,
       },
-      { title: 'the member that pays least, % of a core more', values: members.map((each) => Math.min(...each)) },
       {
         title: 'writes missing after the loss of everything, s',
         values: all.map((each) => each.lostMs / 1000),
