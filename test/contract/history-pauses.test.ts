@@ -1,5 +1,5 @@
 /**
- * A recorder stops its whole process while answers gather, but only when it has no other work.
+ * A recorder stops its whole process while answers gather, but not during an upload, and not right after a call to the member.
  *
  * @level core
  * @builds etcd-3.6

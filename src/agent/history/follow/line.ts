@@ -83,7 +83,7 @@ export class Line implements Disposable {
     throw new EtcdError('Unavailable', 'the member has ended the watch');
   }
 
-  /** A look at 200 users makes 400 calls in a row. They must not each wait for a pause that stops the process. */
+  /** A look at 100,000 leases needs 3,000 rounds of calls. They must not each wait for a pause that stops the process. */
   async #pause(milliseconds: number, pause: Pause): Promise<void> {
     const isQuiet = !this.#hasCalled;
     this.#hasCalled = false;
