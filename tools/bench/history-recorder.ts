@@ -114,9 +114,10 @@ async function memberSeconds({ host }: Place): Promise<number> {
   return Number(/^process_cpu_seconds_total (\S+)/m.exec(page)?.[1]);
 }
 
-/** The worst moment for a loss. */
+/** The worst moment for a loss. If the next segment comes early, the one after it gets the chance. */
 async function beforeNextSegment({ store, shelf }: Recording): Promise<void> {
   const count = async () => (await store.list(shelf.folder)).length;
-  for (const before = await count(); (await count()) === before;) await sleep(10);
-  await sleep(intervalMs - 100);
+  for (let seen = -1; seen !== (await count()); await sleep(intervalMs - 100)) {
+    for (const before = await count(); (seen = await count()) === before;) await sleep(10);
+  }
 }
