@@ -2,8 +2,10 @@
 
 /** Undefined if the text is no JSON. */
 export function jsonIn(text: string | undefined): unknown {
+  // Most annotations are absent, and an exception costs more than all other facts of a Pod.
+  if (text === undefined) return undefined;
   try {
-    return JSON.parse(text ?? '');
+    return JSON.parse(text);
   } catch {
     return undefined;
   }
