@@ -1,0 +1,41 @@
+// Clusters share their reads of a node for a moment. The running controller must still see each change of it.
+import { expect, test } from '@jest/globals';
+import { startClusters } from '../../../src/controllers/cluster/controller.ts';
+import { nodes } from '../../../src/kube/objects.ts';
+import { createLog } from '../../../src/process/log.ts';
+import { createMetrics } from '../../../src/process/metrics.ts';
+import { agents } from '../../support/agents.ts';
+import { settle } from '../../support/fake-clock.ts';
+import { untilSettled } from '../../support/loop-end.ts';
+import { Ground, Operator } from '../../support/loop.ts';
+import { settings } from '../desired/example.ts';
+
+test('a node that is cordoned right after a read is in the next observation', async () => {
+  const ground = new Ground();
+  await ground.create(3);
+  await untilSettled(ground, new Operator(ground));
+  ground.now = Date.now();
+  const { kube, etcd } = ground;
+  const controller = startClusters({
+    kube,
+    writer: kube,
+    etcd,
+    settings,
+    agents,
+    namespaces: [],
+    worksIn: () => Promise.resolve(true),
+    mayWrite: () => undefined,
+    events: { record: () => undefined, flush: () => Promise.resolve() },
+    log: createLog('silent'),
+    metrics: createMetrics(),
+  });
+  await using _ = { [Symbol.asyncDispose]: () => controller.stop() };
+  const seen = async () => {
+    for (let turn = 0; turn < 50; turn += 1) await settle();
+    return controller.observed('prod/shop')?.nodes['node-1'];
+  };
+  expect(await seen()).toMatchObject({ cordoned: false });
+  const patch = { metadata: {}, spec: { unschedulable: true } };
+  await kube.asOther().patch(nodes, { name: 'node-1' }, patch);
+  expect(await seen()).toMatchObject({ cordoned: true });
+});
