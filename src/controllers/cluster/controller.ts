@@ -135,6 +135,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
     if (kind === pods) podChanged(object, change);
     const key = clusterKeyOf(object);
     if (key === undefined) return;
+    if (isOfKind(pods, object)) precedence.notePod(key, object, change);
     if (kind === etcdSnapshotSchedules)
       return memory.noteSchedule(key, keyOf(object), change === 'DELETED').forEach((each) => enqueue(each, change));
     if (!isOfKind(etcdClusters, object)) return enqueue(key, change);

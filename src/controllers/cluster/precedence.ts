@@ -2,7 +2,9 @@
 // so they are known before the first pass: after a start, clusters that were unwell go first.
 import type { EtcdCluster, EtcdClusterStatus, Phase } from '../../crd/etcdcluster.ts';
 import type { Priority } from '../../kube/lanes.ts';
+import type { Pod } from '../../kube/objects.ts';
 import type { Change } from '../../kube/watcher.ts';
+import { memberOf } from './observe/join.ts';
 
 /** `quiet`: usual, but a change of one of its objects can be the loss of a member. */
 type Standing = Priority | 'quiet';
@@ -31,6 +33,10 @@ function standingOf({ phase = 'Creating', clusterID, bootstrap }: Partial<EtcdCl
 export class Precedence {
   readonly #standings = new Map<string, Standing>();
   readonly #changed = new Set<string>();
+  /** Of clusters in the phase Healthy. */
+  readonly #sizes = new Map<string, number>();
+  /** The members whose Pods are ready, and stay. */
+  readonly #ready = new Map<string, Set<string>>();
   readonly #isStuck: (key: string) => boolean;
 
   /** `isStuck`: the creation of the cluster gets nowhere. Its passes can be slow, for example with a webhook that does not answer. */
@@ -42,6 +48,18 @@ export class Precedence {
   note(key: string, { status }: EtcdCluster, change: Change): void {
     if (change === 'DELETED') this.#standings.delete(key);
     else this.#standings.set(key, standingOf(status));
+    if (change !== 'DELETED' && status?.phase === 'Healthy') this.#sizes.set(key, status.members?.length ?? 0);
+    else this.#sizes.delete(key);
+  }
+
+  notePod(key: string, pod: Pod, change: Change): void {
+    const [member, ready] = [memberOf(pod), this.#ready.get(key) ?? new Set<string>()];
+    const isReady = pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+    if (member !== '' && isReady && change !== 'DELETED' && pod.metadata?.deletionTimestamp === undefined)
+      ready.add(member);
+    else ready.delete(member);
+    if (ready.size > 0) this.#ready.set(key, ready);
+    else this.#ready.delete(key);
   }
 
   /** An object of the cluster, or its node, has changed. */
@@ -57,6 +75,11 @@ export class Precedence {
     const standing = this.#standings.get(key) ?? 'usual';
     if (standing === 'low' && this.#isStuck(key)) return 'lowest';
     if (standing !== 'quiet') return standing;
-    return this.#changed.has(key) ? 'urgent' : 'usual';
+    return this.#changed.has(key) || this.#lacksPod(key) ? 'urgent' : 'usual';
+  }
+
+  /** A replica that has just started has seen no change, and the status is from before the end of the last one. */
+  #lacksPod(key: string): boolean {
+    return (this.#ready.get(key)?.size ?? 0) < (this.#sizes.get(key) ?? 0);
   }
 }

@@ -6,6 +6,8 @@ import { ParkedKeys } from '../../../src/controllers/parked-keys.ts';
 import { startUsers } from '../../../src/controllers/user/controller.ts';
 import type { Phase } from '../../../src/crd/etcdcluster.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
+import { labels } from '../../../src/crd/labels.ts';
+import { pods } from '../../../src/kube/objects.ts';
 import { OwnShares } from '../../../src/kube/own-shares.ts';
 import { allShares, shareOf, type Notes } from '../../../src/kube/share-table.ts';
 import { createLog } from '../../../src/process/log.ts';
@@ -151,4 +153,27 @@ test('the keys of objects that were deleted long ago are not parked for ever', (
   shares.keepUntil(clock.now() + 1);
   shares.follow(allShares, () => true, {});
   expect(enqueued).toEqual(['a/again', 'a/recent']);
+});
+
+test('a new replica begins with the cluster that has lost its Pod since its last status', async () => {
+  const kube = new FakeKube();
+  const others = kube.asOther();
+  const whole = Array.from({ length: 20 }, (_, n) => `kept-${String(n)}`);
+  for (const namespace of [...whole, 'lost']) {
+    await withCluster(kube, namespace, 'Healthy');
+    const patch = { metadata: {}, status: { members: [{ name: 'a' }] } };
+    await others.patch(etcdClusters, { namespace, name: 'etcd' }, patch, 'status');
+  }
+  const ours = { [labels.managedBy]: 'etcd-operator', [labels.cluster]: 'etcd', [labels.member]: 'a' };
+  const ready = { metadata: {}, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
+  for (const namespace of whole) {
+    await others.create(pods, { metadata: { namespace, name: 'a', labels: ours } });
+    await others.patch(pods, { namespace, name: 'a' }, ready, 'status');
+  }
+  const answered = Promise.withResolvers<boolean>();
+  await using one = await replica(kube, answered.promise);
+  await one.has(allShares);
+  const begun = [...one.passes];
+  answered.resolve(false);
+  expect(begun).toContain('lost');
 });
