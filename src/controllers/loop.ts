@@ -63,6 +63,8 @@ export interface LoopOptions {
   readonly pass: (key: string) => Promise<void>;
   /** Passes at the same time, for the usual priority. Default: 4. */
   readonly workers?: number;
+  /** While this is so, the priority has one worker. */
+  readonly givesWay?: (priority: Priority) => boolean;
   /** Default: usual. */
   readonly priorityOf?: (key: string) => Priority;
   readonly backOff?: BackOff;
@@ -127,7 +129,7 @@ function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: Lo
       return parked.run(key, () => countedIn(spending, () => run(key)));
     },
     workers(priority) {
-      const all = workersFor(priority, workers);
+      const all = options.givesWay?.(priority) === true ? 1 : workersFor(priority, workers);
       return kube.pressure?.workers(all, priority) ?? all;
     },
     priorityOf,

@@ -1,5 +1,5 @@
-// Which of the due keys gets a worker next. Each priority has its own line and its own workers: so no key waits for keys of another priority,
-// however many they are, and none starves.
+// Which of the due keys gets a worker next. Each priority has its own line and its own workers, so none starves.
+// All passes share one core. So while an urgent one works, the other lines use a part of their workers.
 // Why not one line: docs/decisions/0041-overload.md
 
 export const priorities = ['urgent', 'usual', 'low', 'lowest'] as const;
@@ -12,6 +12,8 @@ export const workersFor = (priority: Priority, workers: number): number => Math.
 
 /** A line has at most this many passes for each of its workers, with those that were set aside. */
 const passesPerWorker = 8;
+
+const besideUrgent = 1 / 4;
 
 class Lane {
   /** Due keys in their order. A Set has each key once. */
@@ -38,14 +40,16 @@ export class Lanes {
     this.#lanes[priority].waiting.add(key);
   }
 
-  /** The next key that finds a worker, and occupies it from now on. */
-  take(workersOf: (priority: Priority) => number): string | undefined {
+  /** The next key that finds a worker, and occupies it from now on. A pass that `waitsAlone` gains nothing if others make room. */
+  take(workersOf: (priority: Priority) => number, waitsAlone: (key: string) => boolean): string | undefined {
+    const isUrgent = [...this.#lanes.urgent.working].some((key) => !waitsAlone(key));
     for (const priority of priorities) {
       const { waiting, working, aside } = this.#lanes[priority];
       const [key] = waiting;
       if (key === undefined) continue;
       const workers = workersOf(priority);
-      if (working.size >= workers || working.size + aside.size >= workers * passesPerWorker) continue;
+      const part = priority !== 'urgent' && isUrgent ? besideUrgent : 1;
+      if (working.size >= workers * part || working.size + aside.size >= workers * passesPerWorker) continue;
       waiting.delete(key);
       working.add(key);
       return key;

@@ -127,8 +127,9 @@ export class Queue {
   }
 
   #startPasses(): void {
-    const { workers = () => 4 } = this.#options;
-    for (let key = this.#lanes.take(workers); key !== undefined; key = this.#lanes.take(workers)) {
+    const { workers = () => 4, waitsAlone = () => false } = this.#options;
+    const next = () => this.#lanes.take(workers, waitsAlone);
+    for (let key = next(); key !== undefined; key = next()) {
       this.#running.set(key, this.#pass(key, this.#entries.get(key) ?? newEntry()));
     }
     if (this.#lanes.depth() === 0 || this.#cancelTick !== undefined) return;

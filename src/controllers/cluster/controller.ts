@@ -84,6 +84,7 @@ export function startClusters(options: ClusterOptions): ClusterController {
       census.note(key, memory.knows(key));
     },
     priorityOf: (key) => precedence.priorityOf(key),
+    givesWay: (priority) => priority === 'low' && turns.isRepairing(),
     // Many, because passes mostly wait.
     workers: 16,
     backOff,

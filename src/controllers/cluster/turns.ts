@@ -7,7 +7,7 @@ import { milliseconds } from '../../values/time.ts';
 const turns = 16;
 const turnsBesideRepair = 4;
 
-/** A creation loses its turn when its plan is this old. A repair counts for this time after an act has begun. */
+/** A creation loses its turn when its plan is this old. A repair counts until the cluster is healthy, and at most for this time after an act. */
 const patienceMs = 15_000;
 
 /** Also for a creation whose plans go round in circles, or that the operator cannot observe. */
@@ -40,7 +40,8 @@ export class Turns {
   #waitingCount = 0;
   readonly #running = new Map<string, Turn>();
   readonly #stuck = new Set<string>();
-  #repairUntil = 0;
+  /** Until when each one counts. */
+  readonly #repairs = new Map<string, number>();
 
   /** `now`: milliseconds since the epoch. `onTurn`: a cluster that has waited needs a pass. */
   constructor(now: () => number, onTurn: (key: string) => void) {
@@ -68,13 +69,19 @@ export class Turns {
       this.#noteCreation(key, status);
     } else {
       this.#forget(key);
-      if (status !== undefined && this.#isRepair(status)) this.#repairUntil = this.#now() + patienceMs;
+      if (status === undefined || status.phase === 'Healthy') this.#repairs.delete(key);
+      else if (this.#isRepair(status)) this.#repairs.set(key, this.#now() + patienceMs);
     }
     this.#giveTurns();
   }
 
   isStuck(key: string): boolean {
     return this.#stuck.has(key);
+  }
+
+  isRepairing(): boolean {
+    for (const [key, until] of this.#repairs) if (until <= this.#now()) this.#repairs.delete(key);
+    return this.#repairs.size > 0;
   }
 
   /** Number of clusters that wait for their turn. */
@@ -132,7 +139,7 @@ export class Turns {
   }
 
   #isFree(): boolean {
-    return this.#running.size < (this.#now() < this.#repairUntil ? turnsBesideRepair : turns);
+    return this.#running.size < (this.isRepairing() ? turnsBesideRepair : turns);
   }
 
   #isRepair({ phase, plan }: EtcdClusterStatus): boolean {

@@ -92,6 +92,16 @@ test('beside a repair only four clusters are created, and a repair that is refus
   expect(given).toHaveLength(16);
 });
 
+test('a repair counts until each repaired cluster is healthy or gone', () => {
+  const { turns, status, finish } = crowdOf(0);
+  for (const key of ['b/one', 'b/two']) turns.note(key, status('Degraded', { kind: 'Act', reason: 'RecreatingPods' }));
+  turns.note('b/one', status('Degraded', { reason: 'MemberDown' }));
+  turns.note('b/two', undefined);
+  expect(turns.isRepairing()).toBe(true);
+  finish('b/one');
+  expect(turns.isRepairing()).toBe(false);
+});
+
 test.each([
   { clusters: 1, reason: 'WaitingForMembers', ms: 0 },
   { clusters: 17, reason: 'WaitingForMembers', ms: 1_000 },

@@ -230,6 +230,24 @@ describe('priorities', () => {
     expect(keys().slice(3)).toEqual(['low-1']);
   });
 
+  test('while an urgent pass works, the other lines use a quarter of their workers', async () => {
+    const queue = start({ workers: () => 8, priorityOf: byName });
+    queue.enqueue('urgent');
+    for (let n = 0; n < 300; n += 1) queue.enqueue(`usual-${n}`);
+    await settle();
+    expect(keys()).toEqual(['urgent', 'usual-0', 'usual-1']);
+    passes[0]?.end();
+    await settle();
+    expect(passes).toHaveLength(1 + 8);
+  });
+
+  test('an urgent pass that waits alone takes no workers from others', async () => {
+    const queue = start({ workers: () => 8, priorityOf: byName, waitsAlone: () => true });
+    for (const key of ['urgent', ...Array.from({ length: 300 }, (_, n) => `usual-${n}`)]) queue.enqueue(key);
+    await settle();
+    expect(passes).toHaveLength(1 + 8);
+  });
+
   test('a key that waits changes its line when it is enqueued with another priority', async () => {
     const urgent = new Set<string>();
     const queue = start({ workers: () => 1, priorityOf: (key) => (urgent.has(key) ? 'urgent' : 'usual') });
