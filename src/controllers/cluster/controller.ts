@@ -5,6 +5,7 @@ import { etcdClusters, etcdOperations, etcdSnapshotSchedules, etcdUsers } from '
 import { labels } from '../../crd/labels.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
 import type { BackOff } from '../../kube/backoff.ts';
+import { monotonicClock } from '../../kube/clock.ts';
 import { budgets, claims, configMaps, nodes, pods, services, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { allOpen, type Shares } from '../../kube/own-shares.ts';
 import { namespaceIn } from '../../kube/share-table.ts';
@@ -31,6 +32,7 @@ import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
 import { Precedence } from './precedence.ts';
 import { noteIfForbidden, reconcileCluster, type Ports } from './reconcile.ts';
+import { onBeat } from './rest.ts';
 import { targetOf } from './steps/step.ts';
 import { Turns } from './turns.ts';
 import { visit } from './visit.ts';
@@ -194,7 +196,7 @@ function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessib
 const withTurns = (ports: Ports, turns: Turns, metrics: Metrics): Ports => ({
   ...ports,
   sources: { ...ports.sources, takeTurn: (key) => turns.take(key) },
-  later: (key, ms) => ports.later(key, Math.max(ms, turns.pauseMs(key))),
+  later: (key, ms) => ports.later(key, onBeat(Math.max(ms, turns.pauseMs(key)), monotonicClock.now())),
   onObservation(key, status) {
     ports.onObservation(key, status);
     turns.note(key, status);

@@ -99,3 +99,8 @@ function staysUntil(o: Observed, until: number): boolean {
   const later = { ...o, now: until - 1 };
   return isContent(later) && same(statusOf(later, decide(later).decided), o.cluster.status);
 }
+
+const beatMs = 500;
+
+/** Shortens a long pause, so that the pulses of many clusters come together. A process that wakes up for each one needs more CPU. */
+export const onBeat = (ms: number, now: number): number => (ms < 10 * beatMs ? ms : ms - ((now + ms) % beatMs));
