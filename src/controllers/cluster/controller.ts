@@ -6,6 +6,7 @@ import { labels } from '../../crd/labels.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
 import type { BackOff } from '../../kube/backoff.ts';
 import { monotonicClock } from '../../kube/clock.ts';
+import type { EventRecorder } from '../../kube/events.ts';
 import { budgets, claims, configMaps, nodes, pods, services, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { allOpen, type Shares } from '../../kube/own-shares.ts';
 import { namespaceIn } from '../../kube/share-table.ts';
@@ -91,7 +92,7 @@ export function startClusters(options: ClusterOptions): ClusterController {
     workers: 16,
     backOff,
   });
-  const plain = portsOf(options, memory, loop, inaccessible);
+  const plain = portsOf({ ...options, events: withoutSteps(options.events, turns) }, memory, loop, inaccessible);
   const ports = withTurns(plain, turns, options.metrics);
   return {
     ...loop,
@@ -201,6 +202,14 @@ const withTurns = (ports: Ports, turns: Turns, metrics: Metrics): Ports => ({
     ports.onObservation(key, status);
     turns.note(key, status);
     metrics.waitingCreations(turns.waiting());
+  },
+});
+
+/** Each Event is a write to the etcd of Kubernetes. `status.history` and the log still have each step of a creation. */
+const withoutSteps = (events: EventRecorder, turns: Turns): EventRecorder => ({
+  flush: () => events.flush(),
+  record(about, told) {
+    if (told.type === 'Warning' || !turns.holdsUpOthers(keyOf(about))) events.record(about, told);
   },
 });
 

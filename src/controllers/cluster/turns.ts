@@ -89,6 +89,11 @@ export class Turns {
     return this.#waitingCount;
   }
 
+  /** The cluster has a turn, and others wait for it. */
+  holdsUpOthers(key: string): boolean {
+    return this.#waiting.size > 0 && this.#running.has(key);
+  }
+
   /** How long the pass after a change waits for more changes. */
   gatherMs(key: string): number {
     return this.#waiting.size > 0 && this.#running.get(key)?.isUpToOthers === true ? gatherMs : 0;

@@ -8,6 +8,7 @@ import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { exampleSpec, settings } from '../desired/example.ts';
 import { agents } from '../../support/agents.ts';
+import { settle } from '../../support/fake-clock.ts';
 import { FakeEtcd } from '../../support/fake-etcd.ts';
 import { FakeKube } from '../../support/fake-kube.ts';
 import { guardedKube } from '../../support/loop.ts';
@@ -31,6 +32,7 @@ async function crowdOf(size: number) {
     },
   );
   const metrics = createMetrics();
+  const told: string[] = [];
   const controller = startClusters({
     kube,
     writer: kube,
@@ -40,7 +42,7 @@ async function crowdOf(size: number) {
     namespaces: [],
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
-    events: { record: () => undefined, flush: () => Promise.resolve() },
+    events: { record: (_, { reason }) => told.push(reason), flush: () => Promise.resolve() },
     log: createLog('silent'),
     metrics,
   });
@@ -49,6 +51,7 @@ async function crowdOf(size: number) {
     others,
     create,
     metrics,
+    told,
     observed: controller.observed,
     clusters,
     waiting: async () => (await clusters()).filter(({ status }) => status?.plan?.reason === 'WaitingForTurn'),
@@ -77,6 +80,18 @@ test('16 of 20 clusters get their objects, the others say that they wait, and a 
   await crowd.until(async () => crowd.count('create Pod') >= 51);
   expect(await crowd.waiting()).toHaveLength(3);
 }, 60_000);
+
+test.each([
+  { clusters: 16, waiting: 0, events: 16 },
+  { clusters: 17, waiting: 1, events: 0 },
+])('the steps of $clusters creations have Events only if none waits', async ({ clusters, waiting, events }) => {
+  await using crowd = await crowdOf(clusters);
+  const planned = async () => (await crowd.clusters()).map(({ status }) => status?.plan?.reason);
+  await crowd.until(async () => (await planned()).filter((reason) => reason === 'WaitingForMembers').length === 16);
+  await settle();
+  const count = (reason: string) => crowd.told.filter((each) => each === reason).length;
+  expect([count('WaitingForTurn'), count('WaitingForMembers')]).toEqual([waiting, events]);
+});
 
 test('a cluster that finds the PVC of an earlier one waits for no turn', async () => {
   await using crowd = await crowdOf(17);
