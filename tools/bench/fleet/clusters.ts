@@ -7,6 +7,9 @@ import { patienceSeconds } from '../../../test/support/e2e/wait.ts';
 import { follow, placeOf, type At } from './api.ts';
 import { clusterName, schedulerName, size, storageClassName } from './layout.ts';
 
+/** The last ones of a thousand are created on a machine that is half busy with the others. */
+const secondsForEach = 3;
+
 export class Clusters {
   readonly #api: Api;
   readonly #statuses = new Map<string, EtcdClusterStatus | undefined>();
@@ -60,7 +63,7 @@ export class Clusters {
     const from = performance.now();
     const seconds = () => (performance.now() - from) / 1000;
     while (!namespaces.every(holds)) {
-      if (seconds() > patienceSeconds + namespaces.length)
+      if (seconds() > patienceSeconds + namespaces.length * secondsForEach)
         throw new Error(`waited ${seconds().toFixed(0)} s for ${what}; last seen: ${this.plans(namespaces)}`);
       await sleep(50);
     }
