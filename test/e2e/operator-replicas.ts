@@ -148,8 +148,9 @@ async function cutOff(teams: readonly Trial[]): Promise<void> {
   await noneIsForgotten(teams, 'the return of its shares');
 }
 
+/** Not the node of the members: an only member leaves a cordoned node, and these can run on no other. */
 async function drainOne(teams: readonly Trial[], logs: Logs): Promise<void> {
-  const team = await teamWhere(teams, () => true);
+  const team = await teamWhere(teams, (node) => node !== steadyNode);
   const node = await workingNode(team);
   const there = (await team.api.list(pods, { namespace: operatorNamespace })).filter(
     ({ spec }) => spec?.nodeName === node,
