@@ -32,7 +32,9 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
     },
     'status',
   );
-  return { ...object, metadata: written.metadata, status: written.status };
+  // A third of the object, which the caller can keep for long.
+  const { managedFields: _, ...metadata } = written.metadata ?? {};
+  return { ...object, metadata, status: written.status };
 }
 
 /** An annotation, by default the part of the status that a backup of the object keeps (crd/origin.ts). A policy or an older role that refuses this stops no work. */
