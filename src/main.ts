@@ -2,7 +2,6 @@
 // After SIGTERM it finishes the running passes, and hands its shares over.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import v8 from 'node:v8';
 import type { AgentSource } from './controllers/agent-program.ts';
 import { startCertificates } from './controllers/certificates/controller.ts';
 import { identitiesFrom } from './controllers/certificates/identities.ts';
@@ -26,6 +25,7 @@ import { OwnShares } from './kube/own-shares.ts';
 import { shareCount } from './kube/share-table.ts';
 import { ability } from './process/ability.ts';
 import { answerTo, ConfigError, readConfig, type Config } from './process/config.ts';
+import { fitHeap, flagsOfAgents } from './process/heap.ts';
 import { giveCRDsTo } from './process/helm-release.ts';
 import { checkPage, serve, type Pages } from './process/http.ts';
 import { InstalledCRDs } from './process/installed-crds.ts';
@@ -50,8 +50,7 @@ interface Running {
 const writeDeadlineMs = 4_000;
 
 async function main(): Promise<void> {
-  // V8 lets its heap grow to four times what lives there. Not on the command line, which agents get too.
-  v8.setFlagsFromString('--heap-growing-percent=30');
+  fitHeap();
   const config = readConfig(process.argv.slice(2), process.env);
   const log = createLog(config.logLevel);
   const metrics = createMetrics();
@@ -208,7 +207,7 @@ function start({ config, log, metrics, kube }: Process, etcd: Etcd, shares: OwnS
 
 /** Agents run in the image of the operator. So Node and the agent are where they are in this process. */
 const agentsOf = ({ ownPod, agentImage, settings }: Config): AgentSource => ({
-  command: [process.execPath, ...process.execArgv, join(import.meta.dirname, 'agent.js')],
+  command: [process.execPath, ...flagsOfAgents(process.execArgv), join(import.meta.dirname, 'agent.js')],
   pullSecrets: settings.etcdImagePullSecrets,
   ...(ownPod === undefined ? {} : { ownPod }),
   ...(agentImage === undefined ? {} : { image: agentImage }),

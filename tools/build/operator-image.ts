@@ -19,7 +19,7 @@ export const applicationFiles: readonly { readonly built: string; readonly path:
 /** Where the public base has Node; the image that we build without a registry puts it at the same place. */
 export const nodePath = '/nodejs/bin/node';
 
-/** Small young generations cost some speed, and save memory. */
+/** Small young generations cost some speed, and save memory. With room, the operator takes more (src/process/heap.ts). */
 const memoryFlag = '--max-semi-space-size=2';
 
 /** No shell, nothing written to the root file system, and a user that no file belongs to. */

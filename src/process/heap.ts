@@ -1,0 +1,27 @@
+// How the operator divides memory and CPU in V8. The reasons: docs/decisions/0039-clusters-at-rest.md
+import v8 from 'node:v8';
+
+/** The image starts Node with it. */
+const smallYoung = '--max-semi-space-size=2';
+
+/** Most objects of a pass then end before V8 moves them, also while many passes run. Needs 28 MB more. */
+const largeYoung = '--max-semi-space-size=16';
+
+const roomyBytes = 512 * 1024 ** 2;
+
+/** The flags of Node for a container with this memory limit. 0: it has none. */
+export const flagsWithin = (limitBytes: number, flags: readonly string[]): readonly string[] =>
+  limitBytes > 0 && limitBytes < roomyBytes ? flags : flags.map((flag) => (flag === smallYoung ? largeYoung : flag));
+
+/** An agent has a memory limit of its own. */
+export const flagsOfAgents = (flags: readonly string[]): readonly string[] =>
+  flags.map((flag) => (flag === largeYoung ? smallYoung : flag));
+
+/** Call this first. V8 reads the size of the young generation only at its start, so this can replace the process by a new one. */
+export function fitHeap(): void {
+  const { execPath, execArgv, argv } = process;
+  const flags = flagsWithin(process.constrainedMemory(), execArgv);
+  if (flags.join() !== execArgv.join()) process.execve?.(execPath, [execPath, ...flags, ...argv.slice(1)], process.env);
+  // V8 lets its heap grow to four times what lives there. Not on the command line, which agents get too.
+  v8.setFlagsFromString('--heap-growing-percent=30');
+}

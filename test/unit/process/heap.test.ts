@@ -1,0 +1,45 @@
+// The young generation of the operator follows its memory limit, and that of agents does not.
+import { expect, test } from '@jest/globals';
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { flagsOfAgents, flagsWithin } from '../../../src/process/heap.ts';
+import { checkout } from '../../../tools/build/catalog.mjs';
+import { operatorSettings } from '../../../tools/build/operator-image.ts';
+
+const ofImage = operatorSettings.entrypoint.slice(1, -1);
+const MiB = 1024 ** 2;
+
+test.each([
+  [256 * MiB, 2],
+  [511 * MiB, 2],
+  [512 * MiB, 16],
+  [0, 16],
+])('within %i bytes, a semi-space has %i MB', (limit, size) => {
+  const flags = flagsWithin(limit, ofImage);
+  expect(flags).toEqual([`--max-semi-space-size=${String(size)}`]);
+  expect(flagsOfAgents(flags)).toEqual(ofImage);
+});
+
+test('flags that a user has chosen stay', () => {
+  expect([flagsWithin(0, []), flagsWithin(0, ['--max-semi-space-size=4'])]).toEqual([[], ['--max-semi-space-size=4']]);
+});
+
+test('the new process has the ID, the arguments and the environment of the first one', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'heap-'));
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.defer(() => rm(folder, { recursive: true }));
+  const program = join(folder, 'main.mjs');
+  await writeFile(
+    program,
+    `import { fitHeap } from ${JSON.stringify(join(checkout, 'src/process/heap.ts'))};
+    fitHeap();
+    console.log(JSON.stringify([process.pid, process.execArgv, process.argv.slice(2), process.env.WORD]));`,
+  );
+  const running = promisify(execFile)(process.execPath, [...ofImage, program, '--a=b c'], { env: { WORD: 'x y' } });
+  const { stdout } = await running;
+  const flags = flagsWithin(process.constrainedMemory(), ofImage);
+  expect(JSON.parse(stdout)).toEqual([running.child.pid, flags, ['--a=b c'], 'x y']);
+});
