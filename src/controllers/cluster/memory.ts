@@ -142,6 +142,11 @@ export class Memory {
     return this.#entries.has(key);
   }
 
+  /** The number of clusters that it knows. */
+  size(): number {
+    return this.#entries.size;
+  }
+
   /** For the debug pages. */
   observed(key: string): Observed | undefined {
     return this.#entries.get(key)?.observed;

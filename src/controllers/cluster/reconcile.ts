@@ -21,7 +21,7 @@ import type { Observed } from './observed/observed.ts';
 import type { Plan } from './plan.ts';
 import { eventsOf, forbidden } from './report/plan.ts';
 import { statusOf } from './report/status.ts';
-import { restsUntil } from './rest.ts';
+import { pulseEveryMs, restsUntil } from './rest.ts';
 import type { Clients } from './steps/definition.ts';
 import { execute, isFinal, type Step, type StepKind } from './steps/step.ts';
 
@@ -49,7 +49,8 @@ export interface Ports {
 /** `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcileCluster(ports: Ports, key: string): Promise<void> {
   const pulse = ports.memory.pulse(key, ports.sources.now());
-  if (pulse !== undefined && (await isAsObserved(ports.sources.etcd, pulse))) return ports.later(key, settledMs);
+  if (pulse !== undefined && (await isAsObserved(ports.sources.etcd, pulse)))
+    return ports.later(key, pulseEveryMs(ports.memory.size()));
   return passOver(ports, key);
 }
 

@@ -100,6 +100,12 @@ function staysUntil(o: Observed, until: number): boolean {
   return isContent(later) && same(statusOf(later, decide(later).decided), o.cluster.status);
 }
 
+/**
+ * The pause after a pulse that found nothing new, on a replica with so many clusters. It takes a hundred pulses a second for as long as a
+ * hanging member is in the status within 15 s. Kubernetes reports a killed member.
+ */
+export const pulseEveryMs = (clusters: number): number => Math.min(9_000, Math.max(5_000, clusters * 10));
+
 const beatMs = 500;
 
 /** Shortens a long pause, so that the pulses of many clusters come together. A process that wakes up for each one needs more CPU. */

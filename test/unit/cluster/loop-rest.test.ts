@@ -140,6 +140,32 @@ describe('a minute of rest', () => {
   });
 });
 
+describe('on a replica with many clusters', () => {
+  async function among(clusters: number, pulses = 1): Promise<Rest> {
+    const rest = await Rest.of();
+    for (let n = 1; n < clusters; n += 1) rest.operator.memory.recall(`team-${String(n)}/etcd`, rest.ground.now);
+    for (let n = 0; n < pulses; n += 1) await rest.next();
+    return rest;
+  }
+
+  test.each([
+    [500, 5_000],
+    [700, 7_000],
+    [10_000, 9_000],
+  ])('%d clusters get a pulse every %d ms', async (clusters, ms) => {
+    expect((await among(clusters)).operator.nextMs).toBe(ms);
+  });
+
+  test.each([0, 1, 2].flatMap((index) => [1, 2, 3].map((pulses) => [index, pulses] as const)))(
+    'the status has hanging member %d within 15 s, after %d pulses',
+    async (index, pulses) => {
+      const rest = await among(1_000, pulses);
+      rest.hanging.add((await rest.member(index)).host);
+      expect(await rest.secondsUntil(() => rest.isUnhealthy(index))).toBeLessThanOrEqual(15);
+    },
+  );
+});
+
 describe.each([0, 1, 2])('after a long rest and %d pulses', (pulses) => {
   test.each([0, 1, 2])('the status has killed member %d after 5 s', async (index) => {
     const rest = await Rest.of(plain, pulses);
