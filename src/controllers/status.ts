@@ -4,6 +4,7 @@ import { annotations } from '../crd/labels.ts';
 import { orAbsent, unlessRefused } from '../kube/absent.ts';
 import type { Kube } from '../kube/kube.ts';
 import type { Kind, KubeObject, ObjectMeta } from '../kube/objects.ts';
+import { trimmed } from '../kube/trimmed.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 
 export interface Writer {
@@ -32,9 +33,7 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
     },
     'status',
   );
-  // A third of the object, which the caller can keep for long.
-  const { managedFields: _, ...metadata } = written.metadata ?? {};
-  return { ...object, metadata, status: written.status };
+  return trimmed({ ...object, metadata: written.metadata, status: written.status });
 }
 
 /** An annotation, by default the part of the status that a backup of the object keeps (crd/origin.ts). A policy or an older role that refuses this stops no work. */

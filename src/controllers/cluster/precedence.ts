@@ -2,7 +2,7 @@
 // so they are known before the first pass: after a start, clusters that were unwell go first.
 import type { EtcdCluster, EtcdClusterStatus, Phase } from '../../crd/etcdcluster.ts';
 import type { Priority } from '../../kube/lanes.ts';
-import type { Pod } from '../../kube/objects.ts';
+import { condition, type Pod } from '../../kube/objects.ts';
 import type { Change } from '../../kube/watcher.ts';
 import { memberOf } from './observe/join.ts';
 
@@ -54,7 +54,7 @@ export class Precedence {
 
   notePod(key: string, pod: Pod, change: Change): void {
     const [member, ready] = [memberOf(pod), this.#ready.get(key) ?? new Set<string>()];
-    const isReady = pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+    const isReady = condition(pod, 'Ready')?.status === 'True';
     if (member !== '' && isReady && change !== 'DELETED' && pod.metadata?.deletionTimestamp === undefined)
       ready.add(member);
     else ready.delete(member);

@@ -15,10 +15,10 @@ import {
   type Budget,
   type Claim,
   type ConfigMap,
-  type KubeObject,
   type Pod,
   type Service,
 } from '../../../kube/objects.ts';
+import { trimmed } from '../../../kube/trimmed.ts';
 import { OpenOperations } from '../../open-operations.ts';
 import type { Logs } from '../observed/image-pod.ts';
 import { openTasks, type Task } from '../observed/operation.ts';
@@ -121,10 +121,4 @@ async function permitted(reads: readonly Promise<unknown>[]): Promise<readonly u
   const [other] = errors.filter((error) => !forbidden.includes(error));
   if (other !== undefined) throw other;
   return Promise.all(reads);
-}
-
-/** Without `managedFields`: they are half of the bytes, and the operator keeps these objects in memory. */
-function trimmed<T extends KubeObject>(object: T): T {
-  const { managedFields: _, ...metadata } = object.metadata ?? {};
-  return { ...object, metadata };
 }

@@ -1,0 +1,8 @@
+// An object as the operator remembers it. Pure.
+import type { KubeObject } from './objects.ts';
+
+/** Without `managedFields`: they are up to half of the bytes, and the operator keeps these objects in memory. */
+export function trimmed<T extends KubeObject>(object: T): T {
+  const { managedFields: _, ...metadata } = object.metadata ?? {};
+  return { ...object, metadata };
+}
