@@ -43,6 +43,8 @@ interface Watch extends Watched {
   broken: boolean;
   /** Where the next watch continues. Absent: at the start. */
   resourceVersion: string | undefined;
+  /** The watch began at the start, and has only reported objects that exist. Their versions have no order, and more can follow. */
+  isListing: boolean;
   failures: number;
   /** The last failures that were all refusals. */
   denials: number;
@@ -62,6 +64,7 @@ export class Watcher {
       heardAt: undefined,
       broken: false,
       resourceVersion: undefined,
+      isListing: false,
       failures: 0,
       denials: 0,
       denied: undefined,
@@ -137,12 +140,13 @@ export class Watcher {
     if (event.type === 'OPEN') {
       watch.open = true;
       watch.denied = undefined;
-      if (watch.broken) this.#options.onGap(watch.kind);
-      watch.broken = false;
+      if (watch.broken || watch.isListing) this.#options.onGap(watch.kind);
+      watch.broken = watch.isListing = false;
       return;
     }
-    watch.failures = 0;
-    watch.resourceVersion = event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata?.resourceVersion;
+    watch.isListing = event.type === 'ADDED' && watch.resourceVersion === undefined;
+    const version = event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata?.resourceVersion;
+    if (!watch.isListing) Object.assign(watch, { resourceVersion: version, failures: 0 });
     if (event.type === 'BOOKMARK' || isLastChange(event)) return;
     this.#options.onChange(watch.kind, event.object, event.type);
   }

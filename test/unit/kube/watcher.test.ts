@@ -71,6 +71,7 @@ describe('the watcher', () => {
 
   test('goes on where it was when the server ends a watch, at once and without a gap', async () => {
     const { clock, kube, told, make } = await start();
+    kube.bookmark();
     await clock.advance(240_000);
     kube.endWatches();
     await settle();
@@ -82,6 +83,8 @@ describe('the watcher', () => {
 
   test('a watch that breaks is tried again after a while, and tells of what it missed and of the gap', async () => {
     const { clock, kube, told, make } = await start();
+    kube.bookmark();
+    await settle();
     kube.endWatches(broken);
     await settle();
     await make('meanwhile');
@@ -91,8 +94,20 @@ describe('the watcher', () => {
     expect(told).toEqual(['ConfigMap there', 'Unavailable', 'gap ConfigMap', 'ConfigMap meanwhile']);
   });
 
+  test.each([
+    ['breaks', broken, ['Unavailable']],
+    ['is ended by the server', undefined, []],
+  ])('begins anew if a watch %s that has possibly not told of all that exists', async (_, error, errors) => {
+    const { clock, kube, told } = await start();
+    kube.endWatches(error);
+    await clock.advance(10_000);
+    expect(told).toEqual(['ConfigMap there', ...errors, 'gap ConfigMap', 'ConfigMap there']);
+  });
+
   test('begins anew when its resourceVersion has expired', async () => {
     const { clock, kube, told } = await start();
+    kube.bookmark();
+    await settle();
     kube.endWatches(broken);
     kube.compact();
     await clock.advance(10_000);
@@ -139,7 +154,7 @@ describe('the watcher', () => {
     kube.endWatches(broken);
     while (!told.includes('Forbidden')) await clock.advance(250);
     await clock.advance(1_000);
-    expect(told.at(-1)).toBe('gap ConfigMap');
+    expect(told.slice(-2)).toEqual(['gap ConfigMap', 'ConfigMap there']);
   });
 
   test('an optional watch that stays forbidden is tried every ten minutes in the end', async () => {
