@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { startClusters } from '../../../src/controllers/cluster/controller.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { labels } from '../../../src/crd/labels.ts';
-import { claims } from '../../../src/kube/objects.ts';
+import { claims, services } from '../../../src/kube/objects.ts';
 import { createLog } from '../../../src/process/log.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { exampleSpec, settings } from '../desired/example.ts';
@@ -16,8 +16,8 @@ import { guardedKube } from '../../support/loop.ts';
 async function crowdOf(size: number) {
   const server = new FakeKube();
   const others = server.asOther();
-  const create = (name: string) =>
-    others.create(etcdClusters, { metadata: { namespace: 'prod', name }, spec: exampleSpec() });
+  const create = (name: string, size = 3) =>
+    others.create(etcdClusters, { metadata: { namespace: 'prod', name }, spec: exampleSpec({ size }) });
   for (let n = 0; n < size; n += 1) await create(`c-${String(n)}`);
   const writes: string[] = [];
   let written = Promise.withResolvers<void>();
@@ -91,6 +91,19 @@ test.each([
   await settle();
   const count = (reason: string) => crowd.told.filter((each) => each === reason).length;
   expect([count('WaitingForTurn'), count('WaitingForMembers')]).toEqual([waiting, events]);
+});
+
+test.each([
+  [3, 'WaitingForTurn'],
+  [0, 'NameTaken'],
+])('while others wait, a cluster of size %d whose Service has a taken name says %s', async (size, reason) => {
+  await using crowd = await crowdOf(17);
+  await crowd.until(async () => (await crowd.waiting()).length === 1);
+  await crowd.others.create(services, { metadata: { namespace: 'prod', name: 'late-client' } });
+  await crowd.create('late', size);
+  const plan = async () => (await crowd.others.get(etcdClusters, { namespace: 'prod', name: 'late' })).status?.plan;
+  await crowd.until(async () => (await plan()) !== undefined);
+  expect((await plan())?.reason).toBe(reason);
 });
 
 test('a cluster that finds the PVC of an earlier one waits for no turn', async () => {

@@ -150,7 +150,7 @@ async function observeAll(sources: Sources, labelled: Labelled, remembered: Reme
   const [found, foundPods, foundServices, logs, answers, auth, fence, old] = await Promise.all([
     find(kube, claims, cluster.namespace, claimsToFind(cluster, reads, first)),
     find(kube, pods, cluster.namespace, podsToFind(cluster, reads, first)),
-    find(kube, services, cluster.namespace, servicesToFind(cluster, reads, soFar.members)),
+    find(kube, services, cluster.namespace, servicesToFind(cluster, reads, soFar)),
     readLogs(kube, logsToRead(reads, remembered.last)),
     isFirstStartLong(reads.cluster, now())
       ? withEmptyLogs(etcd, asked, first)

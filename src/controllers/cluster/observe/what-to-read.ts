@@ -159,8 +159,13 @@ export function podsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdRea
   );
 }
 
-/** Services that are not in the list. They are deleted, have lost their labels, or belong to others. */
-export function servicesToFind(cluster: ClusterName, reads: KubeReads, members: readonly Member[]): readonly string[] {
+/** Services that are not in the list. They are deleted, have lost their labels, or belong to others. Before its turn, only a cluster of size 0 gets any. */
+export function servicesToFind(
+  cluster: ClusterName,
+  reads: KubeReads,
+  { members, waitsForTurn }: Pick<Observed, 'members' | 'waitsForTurn'>,
+): readonly string[] {
+  if (waitsForTurn === true && reads.cluster.spec.size > 0) return [];
   const kept = members.filter(({ latch }) => latch.removed === undefined).map(({ name }) => name);
   const known = reads.services.map(({ metadata }) => metadata?.name);
   return [...serviceNames(cluster, reads), ...kept].filter((name) => !known.includes(name));
