@@ -4,8 +4,8 @@ import v8 from 'node:v8';
 /** The image starts Node with it. */
 const smallYoung = '--max-semi-space-size=2';
 
-/** Most objects of a pass then end before V8 moves them, also while many passes run. Needs 28 MB more. */
-const largeYoung = '--max-semi-space-size=16';
+/** Most objects of a pass then end before V8 moves them, also while many passes run. Needs 12 MB more. */
+const largeYoung = '--max-semi-space-size=8';
 
 const roomyBytes = 512 * 1024 ** 2;
 
@@ -23,5 +23,5 @@ export function fitHeap(): void {
   const flags = flagsWithin(process.constrainedMemory(), execArgv);
   if (flags.join() !== execArgv.join()) process.execve?.(execPath, [execPath, ...flags, ...argv.slice(1)], process.env);
   // V8 lets its heap grow to four times what lives there. Not on the command line, which agents get too.
-  v8.setFlagsFromString('--heap-growing-percent=30');
+  v8.setFlagsFromString('--heap-growing-percent=25');
 }

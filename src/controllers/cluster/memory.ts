@@ -16,6 +16,7 @@ import { SharedNodes } from './observe/shared-nodes.ts';
 import { withRefusal, type RefusedPassword } from './observed/auth.ts';
 import type { RefusedStep } from './observed/grants.ts';
 import type { EarlierObservation, Observed, Timers } from './observed/observed.ts';
+import { packed } from './packed.ts';
 import type { Plan } from './plan.ts';
 import type { Failure } from './report/plan.ts';
 import { targetOf, type Step } from './steps/step.ts';
@@ -109,7 +110,9 @@ export class Memory {
   }
 
   rests(key: string, until: number | undefined): void {
-    this.#entry(key).restsUntil = until;
+    const entry = this.#entry(key);
+    entry.restsUntil = until;
+    if (until !== undefined && entry.reads !== undefined) entry.reads = packed(entry.reads);
   }
 
   #readsOf(entry: Entry, now: number): KubeReads | undefined {

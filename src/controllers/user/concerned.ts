@@ -3,15 +3,22 @@ import { accessOf, clusterOfUser } from '../../crd/access.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/etcduser.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
+import { trimmed } from '../../kube/trimmed.ts';
 import { same } from '../../values/same.ts';
 import { keyOf } from '../loop.ts';
 import { grantsIn } from './offer.ts';
 import { hindranceOf, outageOf } from './refusals.ts';
 
+/** Each replica keeps this of all clusters, so it has no status. */
+interface KnownCluster {
+  readonly wish: EtcdCluster;
+  readonly facts: readonly unknown[];
+}
+
 /** What the watches have told, by `namespace/name`. */
 export class Concerned {
   readonly users = new Map<string, EtcdUser>();
-  readonly #clusters = new Map<string, EtcdCluster>();
+  readonly #clusters = new Map<string, KnownCluster>();
   readonly #notes = new Map<string, ConfigMap>();
 
   /** Only this controller writes the status, and it asks for its next pass itself. But a pass has possibly rested on the older copy. */
@@ -22,10 +29,11 @@ export class Concerned {
 
   /** `cluster`: undefined if it was deleted. A pass would tell a stranger that something has happened, so only its own news cause one. */
   byCluster(key: string, cluster: EtcdCluster | undefined): readonly string[] {
-    const before = replace(this.#clusters, key, cluster);
-    if (same(before && factsOf(before), cluster && factsOf(cluster))) return [];
+    const after = cluster && knownOf(cluster);
+    const before = replace(this.#clusters, key, after);
+    if (same(before?.facts, after?.facts)) return [];
     const isStranger = (user: EtcdUser): boolean =>
-      [before, cluster].every((each) => accessOf(user, each).refusal?.reason === 'NotDelegated');
+      [before, after].every((each) => accessOf(user, each?.wish).refusal?.reason === 'NotDelegated');
     return [...this.users.values()]
       .filter((user) => keyOf({ metadata: clusterOfUser(user) }) === key && !isStranger(user))
       .map(keyOf);
@@ -63,9 +71,10 @@ const wishOf = ({ metadata = {} }: EtcdUser): readonly unknown[] => [
   metadata.annotations,
 ];
 
-function factsOf(cluster: EtcdCluster): readonly unknown[] {
-  const { metadata, spec, status } = cluster;
+function knownOf(cluster: EtcdCluster): KnownCluster {
+  const { status, ...wish } = trimmed(cluster);
+  const { metadata, spec } = wish;
   const { clusterID, auth, certificateExpiryTime } = { ...status };
   const waits = [hindranceOf(cluster)?.reason, outageOf(cluster)?.reason];
-  return [metadata?.uid, spec.tls, spec.auth, clusterID, auth, certificateExpiryTime, waits];
+  return { wish, facts: [metadata?.uid, spec.tls, spec.auth, clusterID, auth, certificateExpiryTime, waits] };
 }

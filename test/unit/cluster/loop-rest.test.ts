@@ -4,6 +4,7 @@ import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { EtcdError } from '../../../src/errors.ts';
 import type { Endpoint, Etcd } from '../../../src/etcd/etcd.ts';
 import { pods, services, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import { trimmed } from '../../../src/kube/trimmed.ts';
 import { oncePerObject } from '../../../src/values/memo.ts';
 import { Certificates, tlsSpec, withCertificates } from '../../support/certificates.ts';
 import { apply, edit } from '../../support/lifecycle.ts';
@@ -117,6 +118,14 @@ describe('a minute of rest', () => {
     expect(await rest.lasts(60)).toBe(1);
     expect(rest.asked.length - asked).toBe(11 * 3 + 6 + 1);
     expect(rest.ground.kube.calls).toEqual(calls);
+  });
+
+  test('keeps the Pods packed, and has them whole for the next observation', async () => {
+    const { operator, ground } = await Rest.of();
+    const { reads } = operator.memory.recall('prod/shop', ground.now);
+    const { items } = await ground.kube.list(pods, { namespace: 'prod' });
+    expect(reads?.pods).toEqual(items.map(trimmed));
+    expect(reads?.pods).not.toBe(reads?.pods);
   });
 
   test.each<[string, SpecChanges, number]>([

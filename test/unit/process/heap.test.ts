@@ -15,8 +15,8 @@ const MiB = 1024 ** 2;
 test.each([
   [256 * MiB, 2],
   [511 * MiB, 2],
-  [512 * MiB, 16],
-  [0, 16],
+  [512 * MiB, 8],
+  [0, 8],
 ])('within %i bytes, a semi-space has %i MB', (limit, size) => {
   const flags = flagsWithin(limit, ofImage);
   expect(flags).toEqual([`--max-semi-space-size=${String(size)}`]);
