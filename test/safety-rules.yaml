@@ -592,6 +592,8 @@ test/unit/kube/lease.test.ts:
 test/unit/kube/lease-older.test.ts:
   - the table of shares is void while an older operator holds the Lease
   - no replica renews the Lease of an older operator
+test/unit/kube/watcher.test.ts:
+  - a watch that ends among its first events forgets no object
 test/unit/kube/known-versions.test.ts:
   - a list from a cache has the last writes of the replica that had the share before
 test/unit/cluster/shares.test.ts:

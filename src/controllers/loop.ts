@@ -158,7 +158,8 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop
   const enqueue = (key: string): void => {
     if (parked.admits(key)) queue.enqueue(key);
   };
-  const parked = new ParkedKeys({ shares, clock: monotonicClock, enqueue, onLeft });
+  const isUrgent = (key: string): boolean => options.priorityOf?.(key) === 'urgent';
+  const parked = new ParkedKeys({ shares, clock: monotonicClock, enqueue, isUrgent, onLeft });
   const queue = queueOf(shared, options, parked);
   const watcher = new Watcher({
     kube,

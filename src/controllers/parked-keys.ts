@@ -9,6 +9,8 @@ export interface ParkingOptions {
   readonly shares: Shares;
   readonly clock: Pick<Clock, 'now'>;
   readonly enqueue: (key: string) => void;
+  /** Of the keys of a share that opens, these are enqueued first: the first keys get the free workers. */
+  readonly isUrgent: (key: string) => boolean;
   /** Another replica can work on this key now. Called once after its last pass. */
   readonly onLeft: ((key: string) => void) | undefined;
 }
@@ -55,7 +57,11 @@ export class ParkedKeys {
   }
 
   #opened(among: Among): void {
-    for (const key of taken(this.#parked, among)) this.#options.enqueue(key);
+    const { enqueue, isUrgent } = this.#options;
+    const { urgent = [], others = [] } = Object.groupBy(taken(this.#parked, among), (key) =>
+      isUrgent(key) ? 'urgent' : 'others',
+    );
+    for (const key of [...urgent, ...others]) enqueue(key);
   }
 
   #left(among: Among): void {

@@ -11,7 +11,7 @@ import { HeldLease, isOvertaken } from './held-lease.ts';
 import type { Kube } from './kube.ts';
 import type { Lease } from './objects.ts';
 import type { OwnShares } from './own-shares.ts';
-import { goneAfterMs, planShares, type Replica, type SharePlan } from './share-plan.ts';
+import { clustersInStep, goneAfterMs, planShares, type Replica, type SharePlan } from './share-plan.ts';
 import {
   allShares,
   notesFor,
@@ -68,6 +68,9 @@ const signMs = 1_500;
 /** While shares are about to move. */
 const hurryMs = 200;
 
+/** After a replica has given clusters away, it gives no more for this time for each, up to a whole step. */
+const pauseMsPerCluster = 200;
+
 /** After so long without an answer, the API server was possibly down for all. Then the silence of others means nothing. */
 const outOfTouchMs = 8_000;
 
@@ -93,6 +96,7 @@ class Member {
   #signed: { readonly state: Sign['state']; readonly at: number } | undefined;
   #count = 0;
   #answeredAt = -Infinity;
+  #givesAt = -Infinity;
   #leads = false;
 
   constructor(options: LeaseOptions) {
@@ -167,8 +171,8 @@ class Member {
   }
 
   async #decide(table: Table, replicas: readonly Replica[], isInTouch: boolean): Promise<number> {
-    const { identity: me, shares, clustersIn } = this.#options;
-    const plan = planShares({ me, table, replicas, clustersIn });
+    const { identity: me, shares, clustersIn, clock } = this.#options;
+    const plan = planShares({ me, table, replicas, clustersIn, hasJustGiven: clock.now() < this.#givesAt });
     const keeps = (share: number): boolean => plan.owners[share] === me;
     shares.follow(sharesOf(table.owners, me), keeps, isInTouch ? table.notes : {});
     this.#lead(table.leader === me);
@@ -176,6 +180,9 @@ class Member {
     if (this.#signed?.state === 'Ending' && !next.owners.includes(me)) return this.#leave(next, plan, replicas);
     if (same(next, table) && plan.gone.length === 0) return pauseMs(replicas, same(next.owners, plan.owners));
     await this.#lease.change({ ...removedSigns(plan.gone), ...writtenTable(next) }, next.leader);
+    const given = sharesOf(table.owners, me).filter((share) => next.owners[share] !== me);
+    const clusters = given.reduce((sum, share) => sum + clustersIn(share), 0);
+    if (clusters > 0) this.#givesAt = clock.now() + Math.min(clusters, clustersInStep) * pauseMsPerCluster;
     return 0;
   }
 

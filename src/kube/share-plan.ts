@@ -8,8 +8,17 @@ export const goneAfterMs = 13_000;
 /** A replica that has missed a sign is possibly gone soon. */
 const doubtfulAfterMs = 4_500;
 
-/** Longer than `goneAfterMs`. So a replica that replaces another one gets the shares of that one, and nothing else moves. */
+/**
+ * Until then, a replica gets only the shares of one that gives up all. So in a rollout nothing else moves. Longer than `goneAfterMs`: a
+ * process that has just started needs seconds more for its first repairs than one that works already.
+ */
 const provenAfterMs = 15_000;
+
+/** Nobody watches a cluster between its move and its first pass. So a replica gets about this many at once from one that is well. */
+export const clustersInStep = 25;
+
+/** What one core carries. A replica with more is not well, and gives the rest away at once. */
+const mostCarried = 1_000;
 
 /** The times are those of the replica that decides. */
 export interface Replica extends Pick<Sign, 'identity' | 'state'> {
@@ -25,25 +34,31 @@ export interface Situation {
   readonly replicas: readonly Replica[];
   /** The number of clusters in a share. */
   readonly clustersIn: (share: number) => number;
+  /** Others are still busy with the clusters that this replica has given them. */
+  readonly hasJustGiven: boolean;
 }
 
 export interface SharePlan extends Pick<Table, 'leader' | 'owners'> {
   readonly gone: readonly string[];
 }
 
-export function planShares({ me, table, replicas, clustersIn }: Situation): SharePlan {
+export function planShares({ me, table, replicas, clustersIn, hasJustGiven }: Situation): SharePlan {
   const isGone = ({ identity, silentMs }: Replica): boolean => identity !== me && silentMs >= goneAfterMs;
   const gone = replicas.filter(isGone).map(({ identity }) => identity);
   const present = replicas.filter((replica) => !isGone(replica));
   const takers = takersOf(present);
   const owners = [...table.owners];
   // Empty shares are spread, too: namespaces that come later fall into them.
-  const kinds = [clustersIn, (share: number) => Number(clustersIn(share) === 0)].map((of) => new Loads(owners, of));
+  const isEmpty = (share: number): number => Number(clustersIn(share) === 0);
+  const kinds = [new Loads(owners, clustersIn, clustersInStep), new Loads(owners, isEmpty, Infinity)];
   const takes = takers.some(({ identity }) => identity === me);
-  const isFree = (owner: string): boolean => owner === nobody || gone.includes(owner) || (owner === me && !takes);
-  for (const loads of kinds) loads.spread(isFree, takers);
   const proven = takers.filter(({ identity, knownMs }) => identity === me || knownMs >= provenAfterMs);
-  if (takes && kinds.some((loads) => loads.isUneven(me, proven))) for (const loads of kinds) loads.even(me, proven);
+  for (const loads of kinds) {
+    loads.spread((owner) => gone.includes(owner), proven.length > 0 ? proven : takers);
+    loads.spread((owner) => owner === nobody || (owner === me && !takes), takers);
+  }
+  const evens = takes && !hasJustGiven && kinds.some((loads) => loads.isUneven(me, proven));
+  if (evens) for (const loads of kinds) loads.even(me, proven);
   return { leader: leaderAmong(present, table.leader, me), owners, gone };
 }
 
@@ -66,11 +81,14 @@ function leaderAmong(present: readonly Replica[], leader: string, me: string): s
 class Loads {
   readonly #owners: string[];
   readonly #weight: (share: number) => number;
+  readonly #step: number;
   /** The heaviest first. */
   readonly #shares: readonly number[];
   readonly #loads = new Map<string, number>();
 
-  constructor(owners: string[], weight: (share: number) => number) {
+  /** `step`: the weight after which a replica gets no more from `even`. */
+  constructor(owners: string[], weight: (share: number) => number, step: number) {
+    this.#step = step;
     this.#owners = owners;
     this.#weight = weight;
     this.#shares = allShares.filter((share) => weight(share) > 0).toSorted((a, b) => weight(b) - weight(a));
@@ -89,8 +107,12 @@ class Loads {
   /** Each move makes two replicas more even, so no share moves back and forth. */
   even(me: string, among: readonly Replica[]): void {
     const average = this.#average(among);
-    for (const share of this.#shares.filter((each) => this.#owners[each] === me))
-      if (this.#of(me) > average && this.#weight(share) <= 0.75 * this.#lead(me, among)) this.#give(share, among);
+    const before = new Map(this.#loads);
+    const hasRoom = ({ identity }: Replica): boolean => this.#of(identity) - (before.get(identity) ?? 0) < this.#step;
+    for (const share of this.#shares.filter((each) => this.#owners[each] === me)) {
+      const open = this.#of(me) > mostCarried ? among : among.filter(hasRoom);
+      if (this.#of(me) > average && this.#weight(share) <= 0.75 * this.#lead(me, open)) this.#give(share, open);
+    }
   }
 
   #give(share: number, among: readonly Replica[]): void {

@@ -107,7 +107,7 @@ test('of the clusters that a replica gets, those that were unwell wait for no ot
   await one.has(allShares);
   const begun = [...one.passes];
   resolve(false);
-  expect([begun.length, begun.includes('unwell')]).toEqual([17, true]);
+  expect([begun[0], begun.length]).toEqual(['unwell', 5]);
 });
 
 test('timers go on where the last replica has left them', async () => {
@@ -128,7 +128,7 @@ test('a replica shows a cluster of another one without a write, and keeps nothin
 test('a key that is due after its share has gone gets no pass, and a pass holds its share', async () => {
   const clock = new FakeClock();
   const shares = new OwnShares(clock);
-  const parked = new ParkedKeys({ shares, clock, enqueue: () => undefined, onLeft: undefined });
+  const parked = new ParkedKeys({ shares, clock, enqueue: () => undefined, isUrgent: () => false, onLeft: undefined });
   const quiet: boolean[] = [];
   const pass = () => Promise.resolve(void quiet.push(shares.isQuiet(shareOf('a'))));
   shares.keepUntil(clock.now() + 1);
@@ -143,7 +143,13 @@ test('the keys of objects that were deleted long ago are not parked for ever', (
   const clock = new FakeClock();
   const shares = new OwnShares(clock);
   const enqueued: string[] = [];
-  const parked = new ParkedKeys({ shares, clock, enqueue: (key) => enqueued.push(key), onLeft: undefined });
+  const parked = new ParkedKeys({
+    shares,
+    clock,
+    enqueue: (key) => enqueued.push(key),
+    isUrgent: () => false,
+    onLeft: undefined,
+  });
   for (const key of ['a/old', 'a/again', 'a/recent']) parked.admits(key);
   parked.note('a/old', 'DELETED');
   parked.note('a/again', 'DELETED');

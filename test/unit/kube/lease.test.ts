@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { leases } from '../../../src/kube/objects.ts';
 import { ownerOf, shareOf, signsIn, tableIn } from '../../../src/kube/share-table.ts';
-import { counts, cut, fast, Installation, leaseAt, type Replica } from '../../support/replicas.ts';
+import { counts, cut, fast, Installation, leaseAt, namespaces, type Replica } from '../../support/replicas.ts';
 
 let ours: Installation;
 
@@ -48,11 +48,19 @@ describe('replicas that come', () => {
     const d = ours.start('d');
     await ours.advance(5_000);
     a.stop();
-    await ours.advance(5_000);
-    b.freeze();
-    const e = ours.start('e');
     await ours.advance(40_000);
-    expect([d.open(), e.open(), c.open()]).toEqual(before);
+    expect([d.open(), b.open(), c.open()]).toEqual(before);
+  });
+
+  test('a second replica gets about five clusters a second, until the two are even enough', async () => {
+    for (const namespace of namespaces) ours.clusters.set(shareOf(namespace), 1);
+    ours.start('a');
+    await ours.advance(300);
+    const b = ours.start('b');
+    await ours.advance(29_000);
+    expect(counts(b)).toEqual([75]);
+    await ours.advance(60_000);
+    expect(counts(b)).toEqual([120]);
   });
 
   test('a namespace that is missing is told with what to do', async () => {
@@ -115,6 +123,16 @@ describe('a replica that falls silent', () => {
     a.freeze();
     await ours.advance(14_500);
     expect([counts(b, c), b.leads !== c.leads]).toEqual([[120, 120], true]);
+  });
+
+  test('is replaced by those that work already, and its restart gets shares later', async () => {
+    const [a, b, c] = await ours.three();
+    a.freeze();
+    const again = ours.start('again');
+    await ours.advance(14_500);
+    expect(counts(again, b, c)).toEqual([0, 120, 120]);
+    await ours.advance(5_000);
+    expect(counts(again, b, c)).toEqual([80, 80, 80]);
   });
 
   test('is replaced by its own restart, whatever the clocks say', async () => {
@@ -206,7 +224,7 @@ test.each([0, 1_000])('a replica takes no share back while its move can still ar
   };
   crowd(2);
   await ours.advance(6_000);
-  expect(a.open().filter((namespace) => crowded.includes(namespace))).toHaveLength(30);
+  expect(a.open().filter((namespace) => crowded.includes(namespace))).toHaveLength(13);
 });
 
 describe('what a replica has seen', () => {

@@ -24,13 +24,19 @@ const replica = (identity: string, more: Partial<Replica> = {}): Replica => ({
 const among = (...identities: readonly string[]) => allShares.map((n) => identities[n % identities.length] ?? nobody);
 
 const planned = (me: string, owners: readonly string[], replicas: readonly Replica[], clusters: number[] = []) =>
-  planShares({ me, table: { leader: 'a', owners }, replicas, clustersIn: (share) => clusters[share] ?? 0 });
+  planShares({
+    me,
+    table: { leader: 'a', owners },
+    replicas,
+    clustersIn: (share) => clusters[share] ?? 0,
+    hasJustGiven: false,
+  });
 
 /** Each replica in turn, until nothing moves. */
 function settled(before: readonly string[], identities: readonly string[], clusters: number[] = []) {
   const replicas = identities.map((identity) => replica(identity));
   let owners = before;
-  for (let round = 0; round < 20; round += 1) {
+  for (let round = 0; round < 200; round += 1) {
     const next = identities.reduce((now, me) => planned(me, now, replicas, clusters).owners, owners);
     if (next.join() === owners.join()) return owners;
     owners = next;
@@ -47,6 +53,7 @@ describe('a decides, and a, b and c have a third each', () => {
     ['b keeps its shares for 13 s of silence', {}, { silentMs: 12_999 }, {}, [80, 80, 80]],
     ['and not longer', {}, { silentMs: 13_000 }, {}, [120, 0, 120]],
     ['c gets none of them if it is silent, too', {}, { silentMs: 13_000 }, { silentMs: 6_000 }, [160, 0, 80]],
+    ['or if it has just started', {}, { silentMs: 13_000 }, { knownMs: 10_000 }, [160, 0, 80]],
     ['a takes nothing from b, which ends', {}, { state: 'Ending' }, {}, [80, 80, 80]],
     ['a ends', { state: 'Ending' }, {}, {}, [0, 120, 120]],
     ['a ends, and b is unable to work', { state: 'Ending' }, { state: 'Unable' }, {}, [0, 80, 160]],
@@ -70,6 +77,20 @@ test('a second replica gets half of a few clusters, and the other half stays', (
   const clusters = Array.from({ length: 8 }, () => 1);
   const owners = settled(among('a'), ['a', 'b'], clusters);
   expect([clustersOf(owners, 'a', clusters), sharesOf(owners, 'a').length]).toEqual([4, 120]);
+});
+
+test.each([
+  [4, [904, 28, 28]],
+  [10, [1_000, 700, 700]],
+])('a replica with %d clusters in each share gives them away in steps, unless it has too many', (each, expected) => {
+  const [clusters, identities] = [allShares.map(() => each), ['a', 'b', 'c']];
+  const { owners } = planned(
+    'a',
+    among('a'),
+    identities.map((identity) => replica(identity)),
+    clusters,
+  );
+  expect(identities.map((identity) => clustersOf(owners, identity, clusters))).toEqual(expected);
 });
 
 test('ten new clusters move nothing', () => {
