@@ -61,7 +61,7 @@ export async function otherLeads(trial: Trial, before: string): Promise<void> {
   });
 }
 
-export const operatorLease = ({ api }: Trial): Promise<Lease> => api.get(leases, operator);
+export const operatorLease = ({ api }: Pick<Trial, 'api'>): Promise<Lease> => api.get(leases, operator);
 
 /** An identity is the name of a Pod, and eight characters of the process. */
 export const podOf = (identity: string): string => identity.replace(/-[0-9a-f]{8}$/, '');

@@ -1,7 +1,8 @@
 // After a long rest, members and a replica fail. The figures say how long the operator needs to notice, and to act.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { tableIn } from '../../../src/kube/share-table.ts';
 import { pods } from '../../../test/support/e2e/kinds.ts';
-import { operatorNamespace } from '../../../test/support/e2e/operator.ts';
+import { operatorLease, operatorNamespace, podOf } from '../../../test/support/e2e/operator.ts';
 import { exec } from '../../cluster/exec.ts';
 import { total } from '../idle.ts';
 import { keyOf, type At } from './api.ts';
@@ -66,6 +67,15 @@ async function newPod({ api, clusters, kubelet }: Fleet, member: At): Promise<nu
 
 const afterKillMs = 45_000;
 
+/** Resolves to the seconds until these processes have no share. */
+async function replaced(fleet: Fleet, killed: readonly string[]): Promise<number> {
+  const from = performance.now();
+  while ((await ownersIn(fleet)).some((owner) => killed.includes(owner))) await sleep(200);
+  return (performance.now() - from) / 1000;
+}
+
+const ownersIn = async (fleet: Fleet): Promise<readonly string[]> => tableIn(await operatorLease(fleet))?.owners ?? [];
+
 /** Kills the replica with the most clusters. At the same moment, some of them lose a Pod: half of these were unwell before. */
 export async function measureKill(fleet: Fleet): Promise<void> {
   const { api, local, clusters, kubelet, note } = fleet;
@@ -79,10 +89,13 @@ export async function measureKill(fleet: Fleet): Promise<void> {
   await Promise.all(unwell.map((member) => named(fleet, member)));
   const signal = await local.aimAtPod({ namespace: operatorNamespace, name });
   const before = await pagesOf(api);
+  const killed = (await ownersIn(fleet)).filter((owner) => podOf(owner) === name);
   signal('SIGKILL');
   const from = performance.now();
-  const [times] = await Promise.all([Promise.all(sample.map((member) => newPod(fleet, member))), sleep(afterKillMs)]);
+  const repairs = Promise.all(sample.map((member) => newPod(fleet, member)));
+  const [times, takeover] = await Promise.all([repairs, replaced(fleet, killed), sleep(afterKillMs)]);
   const title = 'killed replica';
+  note({ title: `${title}: others have its clusters, s`, values: [takeover], most: 15 });
   note({
     title: `${title}: first repair in a cluster that was unwell, s`,
     values: times.filter((_, n) => isEven(n)),

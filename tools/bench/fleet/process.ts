@@ -16,7 +16,7 @@ import { Kubelet } from './kubelet.ts';
 import { figuresFile, nodesFor, numbered, range } from './layout.ts';
 import { Members } from './members.ts';
 import { keepNodes, makeNodes } from './nodes.ts';
-import { allowMemory, measureRest, scaleTo } from './replicas.ts';
+import { allowMemory, measureRest, measureSpread, scaleTo } from './replicas.ts';
 import { makeStorageClass } from './volumes.ts';
 
 const steps = ['rest', 'notice', 'shares', 'kill'] as const;
@@ -33,7 +33,7 @@ async function measure(fleet: Fleet, replicas: number): Promise<void> {
     rest: () => measureRest(fleet, `${fleet.namespaces.length} clusters at rest, one replica`, true),
     notice: () => measureNotice(fleet),
     shares: () =>
-      scaleTo(fleet, replicas).then(() => measureRest(fleet, `at rest, each of ${replicas} replicas`, false)),
+      measureSpread(fleet, replicas).then(() => measureRest(fleet, `at rest, each of ${replicas} replicas`, false)),
     kill: () => measureKill(fleet),
   };
   const wanted = steps.filter((step) => step !== 'shares' || replicas > 1);

@@ -39,14 +39,39 @@ export async function pagesOf(api: Api): Promise<PagesByReplica> {
 export const shareOf = (page: string): string[] =>
   [...page.matchAll(/^etcd_operator_cluster_status\{.*\bnamespace="([^"]+)"/gm)].map(([, namespace = '']) => namespace);
 
+function leftOut(pages: PagesByReplica, namespaces: readonly string[]): number {
+  const carried = new Set([...pages.values()].flatMap(shareOf));
+  return namespaces.filter((namespace) => !carried.has(namespace)).length;
+}
+
 /** Throws if the replicas have left a cluster out: their figures would be too good. */
 export function checkShares(pages: PagesByReplica, namespaces: readonly string[]): void {
-  const carried = new Set([...pages.values()].flatMap(shareOf));
-  const { length } = namespaces.filter((namespace) => !carried.has(namespace));
+  const length = leftOut(pages, namespaces);
   if (length > 0) throw new Error(`no replica works on ${length} of ${namespaces.length} clusters`);
 }
 
-/** For what a creation or a new replica has stirred up to end. */
+const betweenLooksMs = 5_000;
+
+/** Longer than a new replica waits for its first clusters. */
+const quietLooks = 5;
+
+/** Adds replicas, and resolves when no cluster moves any more. */
+export async function measureSpread(fleet: Fleet, replicas: number): Promise<void> {
+  await scaleTo(fleet, replicas);
+  const from = performance.now();
+  let [last, seconds, mostLeft] = ['', 0, 0];
+  for (let quiet = 0; quiet < quietLooks; quiet += 1) {
+    await sleep(betweenLooksMs);
+    const pages = await pagesOf(fleet.api);
+    const counts = [...pages.values()].map((page) => shareOf(page).length).join();
+    mostLeft = Math.max(mostLeft, leftOut(pages, fleet.namespaces));
+    if (counts !== last) [last, seconds, quiet] = [counts, (performance.now() - from) / 1000, -1];
+  }
+  fleet.note({ title: `the clusters are spread over ${replicas} replicas, s`, values: [seconds] });
+  fleet.note({ title: 'meanwhile: most clusters that wait for their next replica', values: [mostLeft] });
+}
+
+/** For what a creation has stirred up to end. */
 const calmMs = 45_000;
 
 /** As often as Prometheus usually asks. The replica pays for each page. */
@@ -54,7 +79,7 @@ const scrapeSeconds = 30;
 
 /** `alone`: one replica carries all, which is what the targets are for. */
 export async function measureRest({ api, namespaces, note }: Fleet, title: string, alone: boolean): Promise<void> {
-  await sleep(calmMs);
+  if (alone) await sleep(calmMs);
   const [from, cpu] = [performance.now(), cpuSeconds()];
   const seen = [await pagesOf(api)];
   for (let look = 0; look < (alone ? 2 : 1); look++) {
