@@ -1,5 +1,5 @@
 // The loop of every controller: watches fill a queue, and the queue makes passes, one at a time for each object.
-import { isInEndingNamespace, Throttled } from '../errors.ts';
+import { isInEndingNamespace, isRefusal, Throttled } from '../errors.ts';
 import type { BackOff } from '../kube/backoff.ts';
 import { monotonicClock } from '../kube/clock.ts';
 import { Watcher, type Change, type Watched } from '../kube/watcher.ts';
@@ -55,8 +55,8 @@ export interface LoopOptions {
   readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
   /** A watch broke and is open again: changes were possibly missed. */
   readonly onGap?: () => void;
-  /** The Lease of the namespace cannot be written, so there is no pass over this object. */
-  readonly onRefused?: (key: string, error: unknown) => void;
+  /** Kubernetes refuses the Lease of the namespace, so there is no pass over this object. False: it does not exist, and needs none. */
+  readonly onRefused?: (key: string, refusal: Error) => Promise<boolean>;
   /** Another replica can work on this object now: the controller forgets it, and removes its metrics. */
   readonly onLeft?: (key: string) => void;
   /** One pass over the object with this key, `namespace/name`. A throw lets the key back off. */
@@ -98,16 +98,16 @@ async function isRefusedAsEnding(pass: Promise<void>): Promise<boolean> {
   }
 }
 
-/** Another process can have the Lease of the namespace. */
+/** Another process can have the Lease of the namespace. Undefined: the key needs no pass any more. */
 async function isOurs(
   worksIn: ControllerOptions['worksIn'],
   key: string,
   onRefused: LoopOptions['onRefused'],
-): Promise<boolean> {
+): Promise<boolean | undefined> {
   try {
     return await worksIn(namespaceIn(key));
   } catch (error) {
-    onRefused?.(key, error);
+    if (error instanceof Error && isRefusal(error) && (await onRefused?.(key, error)) === false) return undefined;
     throw error;
   }
 }
@@ -118,8 +118,9 @@ function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: Lo
   const { subject, onRefused, pass, workers = 4, backOff, priorityOf = usual } = options;
   const spent = new Map<string, Spending>();
   async function run(key: string): Promise<void> {
-    if (!(await isOurs(worksIn, key, onRefused))) return queue.later(key, elsewhereMs);
-    if (await isRefusedAsEnding(pass(key))) queue.later(key, endingMs);
+    const ours = await isOurs(worksIn, key, onRefused);
+    if (ours === false) queue.later(key, elsewhereMs);
+    if (ours === true && (await isRefusedAsEnding(pass(key)))) queue.later(key, endingMs);
   }
   const queue: Queue = new Queue({
     clock: monotonicClock,

@@ -160,7 +160,7 @@ export function clusterGauges(registers: Registry[]) {
   const gauges = metrics.map((metric) => ofClusters(metric, registers));
   const inaccessible = new Gauge({
     name: 'etcd_operator_inaccessible_clusters',
-    help: 'Number of clusters with an old status, because the operator lacks a permission. The log and /readyz say which one.',
+    help: 'Number of clusters with an old status, because the operator lacks a permission, or a quota or policy refuses its Lease. The log says which.',
     registers,
   });
   const shown = new Map<string, EtcdClusterStatus>();

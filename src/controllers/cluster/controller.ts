@@ -26,13 +26,14 @@ import {
 import { isNews } from '../open-operations.ts';
 import { isOfKind } from '../passes.ts';
 import { Census } from './census.ts';
+import { Inaccessible } from './inaccessible.ts';
 import { Memory } from './memory.ts';
 import { memberOf } from './observe/join.ts';
 import type { SharedNodes } from './observe/shared-nodes.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
 import { Precedence } from './precedence.ts';
-import { noteIfForbidden, reconcileCluster, type Ports } from './reconcile.ts';
+import { forget, reconcileCluster, type Ports } from './reconcile.ts';
 import { onBeat } from './rest.ts';
 import { targetOf } from './steps/step.ts';
 import { Turns } from './turns.ts';
@@ -59,7 +60,7 @@ export interface ClusterController extends Controller {
 const backOff: BackOff = { firstMs: 250, maxMs: 30_000 };
 
 export function startClusters(options: ClusterOptions): ClusterController {
-  const inaccessible = new Map<string, string>();
+  const inaccessible = new Inaccessible(options);
   const memory = new Memory(() => loop.isWatching());
   const { shares = allOpen } = options;
   const census = new Census();
@@ -74,12 +75,12 @@ export function startClusters(options: ClusterOptions): ClusterController {
     watches: watched(options.namespaces),
     onChange: listener(options.etcd, { memory, precedence, census, shares }, askForPass),
     onGap: () => memory.noteGap(),
-    onRefused: (key, error) => noteIfForbidden(ports, key, error),
-    onLeft(key) {
-      memory.forget(key).forEach((address) => options.etcd.forget(address));
-      ports.onObservation(key, undefined);
-      ports.onAccess(key, undefined);
+    onRefused(key, refusal) {
+      // Its metrics would go on with the last state.
+      forget(ports, key);
+      return inaccessible.noteRefusedLease(key, refusal);
     },
+    onLeft: (key) => forget(ports, key),
     async pass(key) {
       precedence.notePass(key);
       await reconcileCluster(ports, key);
@@ -96,10 +97,7 @@ export function startClusters(options: ClusterOptions): ClusterController {
   const ports = withTurns(plain, turns, options.metrics);
   return {
     ...loop,
-    denied() {
-      const [first] = inaccessible;
-      return loop.denied() ?? (first && `the operator is not allowed to update the status of ${first[0]}: ${first[1]}`);
-    },
+    denied: () => loop.denied() ?? inaccessible.denied(),
     note: () => memory.note(Date.now()),
     observed: (key) => memory.observed(key),
     clustersIn: (share) => census.clustersIn(share),
@@ -156,8 +154,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
   };
 }
 
-/** `inaccessible`: clusters whose status the operator is not allowed to read or write, and why. */
-function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessible: Map<string, string>): Ports {
+function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessible: Inaccessible): Ports {
   const { kube, writer, etcd, settings, agents, metrics, log, events, mayWrite, namespaces } = options;
   return {
     sources: {
@@ -175,11 +172,7 @@ function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessib
     memory,
     later: loop.later,
     onObservation: (key, status) => metrics.cluster(key, status),
-    onAccess(key, denied) {
-      if (denied === undefined) inaccessible.delete(key);
-      else inaccessible.set(key, denied);
-      metrics.inaccessible(inaccessible.size);
-    },
+    onAccess: (key, denied) => inaccessible.note(key, denied),
     onDecision(cluster, status, plan, event) {
       const { namespace, name } = cluster.metadata ?? {};
       const { reason, message } = event;

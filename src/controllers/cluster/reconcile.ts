@@ -181,7 +181,8 @@ async function reportDenied(ports: Ports, key: string, { cluster, denied }: Deni
   throw denied;
 }
 
-function forget(ports: Ports, key: string): void {
+/** The cluster is deleted, or this replica does not work on it. */
+export function forget(ports: Ports, key: string): void {
   closeConnections(ports, ports.memory.forget(key));
   ports.onObservation(key, undefined);
   ports.onAccess(key, undefined);
@@ -257,7 +258,7 @@ async function writeAsCRDAllows(ports: Ports, cluster: EtcdCluster, status: Etcd
 }
 
 /** Other errors end by themselves: then the status is only late. */
-export function noteIfForbidden(ports: Ports, key: string, error: unknown): void {
+function noteIfForbidden(ports: Ports, key: string, error: unknown): void {
   if (error instanceof KubeError && error.code === 'Forbidden') ports.onAccess(key, error.message);
 }
 

@@ -4,9 +4,11 @@ import { pino } from 'pino';
 import { startClusters, type ClusterController } from '../../../src/controllers/cluster/controller.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { KubeError } from '../../../src/errors.ts';
+import type { Told } from '../../../src/kube/events.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { exampleSpec, settings } from '../desired/example.ts';
 import { agents } from '../../support/agents.ts';
+import { settle } from '../../support/fake-clock.ts';
 import { FakeEtcd } from '../../support/fake-etcd.ts';
 import { FakeKube, type Verb } from '../../support/fake-kube.ts';
 
@@ -34,7 +36,10 @@ function start(worksIn = () => Promise.resolve(true)): void {
   const log = pino({ level: 'info' }, { write: hear });
   const leads = { worksIn, mayWrite: () => undefined };
   const options = { kube, writer: kube, etcd: new FakeEtcd(), settings, agents, namespaces: [], ...leads };
-  const events = { record: () => undefined, flush: () => Promise.resolve() };
+  const events = {
+    record: (_: unknown, { reason, message }: Told) => hear(`${reason}: ${message}`),
+    flush: () => Promise.resolve(),
+  };
   controller = startClusters({ ...options, events, log, metrics });
 }
 
@@ -70,10 +75,40 @@ test('without the permission to watch, the log and /readyz say so, because the s
   expect(controller.denied()).toContain('cannot watch resource "Pod"');
 });
 
-test('if Kubernetes refuses the Lease of a namespace, they say that nothing is repaired there', async () => {
-  const logged = heardOf('exceeded quota');
-  start(() => Promise.reject(new KubeError('Forbidden', 'leases is forbidden: exceeded quota')));
-  await logged;
-  expect(controller.denied()).toContain('prod/shop: leases is forbidden: exceeded quota');
-  expect(await inaccessible()).toBe('1');
+const refusals = [
+  new KubeError('Forbidden', 'leases is forbidden: exceeded quota'),
+  new KubeError('Invalid', 'ValidatingAdmissionPolicy denied request'),
+];
+
+test.each(refusals)(
+  'a refused Lease ($code) is in an Event and the metric, and ends the old state',
+  async (refusal) => {
+    let isRefused = false;
+    const observed = heardOf('decided');
+    start(() => (isRefused ? Promise.reject(refusal) : Promise.resolve(true)));
+    await observed;
+    expect(await metrics.registry.metrics()).toContain('name="shop"');
+    isRefused = true;
+    await heardOf(`LeaseRefused: The status is old`);
+    expect(await metrics.registry.metrics()).not.toMatch(/^etcd_operator_cluster_status/m);
+    expect([await inaccessible(), controller.denied()]).toEqual(['1', undefined]);
+    isRefused = false;
+    await heardOf('apply EtcdCluster status');
+  await settle();
+    expect(await inaccessible()).toBe('0');
+  },
+);
+
+test('a deleted cluster waits for no Lease', async () => {
+  const [told, at] = [heardOf('LeaseRefused'), { namespace: 'prod', name: 'shop' }];
+  let asked = 0;
+  start(() => {
+    hear(`try ${String((asked += 1))}`);
+    return Promise.reject(refusals[0]);
+  });
+  await told;
+  kube.asOther().remove(etcdClusters, at);
+  await heardOf(`try ${String(asked + 1)}`);
+  await settle();
+  expect(await inaccessible()).toBe('0');
 });

@@ -1,0 +1,43 @@
+// Clusters whose status is old, because Kubernetes refuses what the operator needs for them. A metric, Events and /readyz tell it instead.
+import { etcdClusters } from '../../crd/kinds.ts';
+import { orAbsent } from '../../kube/absent.ts';
+import type { ControllerOptions } from '../loop.ts';
+
+export class Inaccessible {
+  readonly #options: Pick<ControllerOptions, 'kube' | 'events' | 'metrics'>;
+  /** By `namespace/name`: the permission that is missing. Undefined: the Lease of the namespace is refused. */
+  readonly #clusters = new Map<string, string | undefined>();
+
+  constructor(options: Pick<ControllerOptions, 'kube' | 'events' | 'metrics'>) {
+    this.#options = options;
+  }
+
+  /** `denied`: why the operator is not allowed to read the cluster or to write its status. Undefined: it is allowed. */
+  note(key: string, denied: string | undefined): void {
+    if (denied === undefined) this.#clusters.delete(key);
+    else this.#clusters.set(key, denied);
+    this.#options.metrics.inaccessible(this.#clusters.size);
+  }
+
+  /** Without the Lease, the operator writes nothing but an Event. Resolves to whether the cluster exists. */
+  async noteRefusedLease(key: string, refusal: Error): Promise<boolean> {
+    const { kube, events, metrics } = this.#options;
+    const [namespace = '', name = ''] = key.split('/');
+    // Before the read, which can be refused too.
+    metrics.inaccessible(this.#clusters.set(key, undefined).size);
+    const cluster = await orAbsent(kube.get(etcdClusters, { namespace, name }));
+    if (cluster === undefined) {
+      this.note(key, undefined);
+      return false;
+    }
+    const message = `The status is old, and the operator repairs nothing, until Kubernetes allows its Lease: ${refusal.message}`;
+    events.record(cluster, { type: 'Warning', reason: 'LeaseRefused', message });
+    return true;
+  }
+
+  /** For /readyz. Not a refused Lease: the quota of one tenant would make the operator unready, and its budget would block drains. */
+  denied(): string | undefined {
+    const [key, why] = [...this.#clusters].find(([, denied]) => denied !== undefined) ?? [];
+    return why && `the operator is not allowed to update the status of ${key}: ${why}`;
+  }
+}
