@@ -1,4 +1,4 @@
-# Two replicas. One works, and the other takes over when the Lease expires.
+# Each replica works in its share of the namespaces. For more than 200 clusters, see docs/many-clusters.md.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

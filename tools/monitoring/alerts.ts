@@ -278,11 +278,13 @@ const ofOperator: readonly Alert[] = [
     expr: 'max(etcd_operator_inaccessible_clusters) > 0 or max(etcd_operator_outdated_crds) > 0',
     for: '10m',
     summary: 'The etcd-operator lacks a permission, or its CRDs are old',
-    meaning: 'The operator cannot read a cluster or write its status. Or the CRDs are older than the operator.',
+    meaning:
+      'The operator cannot read a cluster, write its status, or hold the Lease of its namespace. Or the CRDs are older than the operator.',
     impact:
       'The operator does not repair some clusters, and their status is old. With older CRDs, a new replica does no work at all.',
     diagnosis: `${operatorLog} names the permission, the cluster or the CRD.`,
-    mitigation: 'Install roles and CRDs of the same version as the operator. See [install](install.md).',
+    mitigation:
+      'Install roles and CRDs of the same version as the operator. Allow its Leases in quotas and policies. See [install](install.md).',
   },
   {
     name: 'EtcdOperatorBehind',
@@ -294,8 +296,9 @@ const ofOperator: readonly Alert[] = [
       'Running clusters wait more than 5 s until the operator looks at them. New clusters that wait do not count.',
     impact: 'The status of clusters is late, and so are repairs and the other alerts of this page.',
     diagnosis:
-      'The last row of the dashboard "etcd clusters" shows which clusters cost most. `etcd_operator_workers_ratio` is below 1 if the API server is slow. Otherwise the operator lacks CPU.',
-    mitigation: 'Give the operator more CPU or more replicas, or relieve the API server. See [overload](overload.md).',
+      'The last row of the dashboard "etcd clusters" shows which clusters cost most. `etcd_operator_workers_ratio` is below 1 if the API server is slow. Otherwise a replica lacks CPU: [these queries](overload.md#does-the-operator-keep-up) say which.',
+    mitigation:
+      'Relieve the API server, or remove a CPU limit. A replica uses one core: above 0.7, [add replicas](many-clusters.md#what-to-split). That helps only with clusters in several namespaces.',
   },
 ];
 
