@@ -94,7 +94,7 @@ test.each(refusals)(
     expect([await inaccessible(), controller.denied()]).toEqual(['1', undefined]);
     isRefused = false;
     await heardOf('apply EtcdCluster status');
-  await settle();
+    await settle();
     expect(await inaccessible()).toBe('0');
   },
 );
