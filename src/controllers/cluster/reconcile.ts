@@ -159,7 +159,8 @@ async function observeAgainToAct(ports: Ports, key: string): Promise<Seen> {
   const { reads, ...remembered } = ports.memory.recall(key, ports.sources.now());
   const observeWith = (more: Partial<Remembered>) =>
     observeCluster(ports.sources, { namespace, name }, { ...remembered, ...more });
-  let observation = await observeWith(reads === undefined ? {} : { reads });
+  // The copy unpacks the Pods of a resting cluster, once for the whole pass.
+  let observation = await observeWith(reads === undefined ? {} : { reads: { ...reads } });
   if (reads !== undefined && stepsAfter(observation).length > 0) observation = await observeWith(lastOf(observation));
   return stepsAfter(observation).some(isFinal)
     ? observeWith({ ...lastOf(observation), consistent: true })
