@@ -55,9 +55,9 @@ export interface LoopOptions {
   readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
   /** A watch broke and is open again: changes were possibly missed. */
   readonly onGap?: () => void;
-  /** Kubernetes refuses the Lease of the namespace, so there is no pass over this object. False: it does not exist, and needs none. */
+  /** Kubernetes refuses the Lease of the namespace, so there is no pass over this object. Resolves to whether it exists. Default: as watched. */
   readonly onRefused?: (key: string, refusal: Error) => Promise<boolean>;
-  /** Another replica can work on this object now: the controller forgets it, and removes its metrics. */
+  /** Another replica can work on this object now, or it gets no last pass: the controller forgets it, and removes its metrics. */
   readonly onLeft?: (key: string) => void;
   /** One pass over the object with this key, `namespace/name`. A throw lets the key back off. */
   readonly pass: (key: string) => Promise<void>;
@@ -98,16 +98,16 @@ async function isRefusedAsEnding(pass: Promise<void>): Promise<boolean> {
   }
 }
 
-/** Another process can have the Lease of the namespace. Undefined: the key needs no pass any more. */
-async function isOurs(
-  worksIn: ControllerOptions['worksIn'],
+/** Who makes the passes: another process can have the Lease of the namespace. A deleted object does not wait for a refused Lease. */
+async function placeOf(
   key: string,
-  onRefused: LoopOptions['onRefused'],
-): Promise<boolean | undefined> {
+  worksIn: ControllerOptions['worksIn'],
+  exists: (key: string, refusal: Error) => Promise<boolean>,
+): Promise<'here' | 'elsewhere' | 'nowhere'> {
   try {
-    return await worksIn(namespaceIn(key));
+    return (await worksIn(namespaceIn(key))) ? 'here' : 'elsewhere';
   } catch (error) {
-    if (error instanceof Error && isRefusal(error) && (await onRefused?.(key, error)) === false) return undefined;
+    if (error instanceof Error && isRefusal(error) && !(await exists(key, error))) return 'nowhere';
     throw error;
   }
 }
@@ -117,10 +117,13 @@ const usual = (): Priority => 'usual';
 function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: LoopOptions, parked: ParkedKeys): Queue {
   const { subject, onRefused, pass, workers = 4, backOff, priorityOf = usual } = options;
   const spent = new Map<string, Spending>();
+  const exists = async (key: string, refusal: Error): Promise<boolean> =>
+    (await onRefused?.(key, refusal)) ?? !parked.isDeleted(key);
   async function run(key: string): Promise<void> {
-    const ours = await isOurs(worksIn, key, onRefused);
-    if (ours === false) queue.later(key, elsewhereMs);
-    if (ours === true && (await isRefusedAsEnding(pass(key)))) queue.later(key, endingMs);
+    const place = await placeOf(key, worksIn, exists);
+    if (place === 'nowhere') options.onLeft?.(key);
+    if (place === 'elsewhere') queue.later(key, elsewhereMs);
+    if (place === 'here' && (await isRefusedAsEnding(pass(key)))) queue.later(key, endingMs);
   }
   const queue: Queue = new Queue({
     clock: monotonicClock,

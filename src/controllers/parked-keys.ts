@@ -56,6 +56,11 @@ export class ParkedKeys {
     }
   }
 
+  /** The watch has lately reported the deletion of its object. */
+  isDeleted(key: string): boolean {
+    return this.#deleted.has(key);
+  }
+
   #opened(among: Among): void {
     const { enqueue, isUrgent } = this.#options;
     const { urgent = [], others = [] } = Object.groupBy(taken(this.#parked, among), (key) =>
