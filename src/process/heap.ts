@@ -17,6 +17,15 @@ export const flagsWithin = (limitBytes: number, flags: readonly string[]): reado
 export const flagsOfAgents = (flags: readonly string[]): readonly string[] =>
   flags.map((flag) => (flag === largeYoung ? smallYoung : flag));
 
+/** About 600 clusters. */
+const largeHeapBytes = 200e6;
+
+const lookMs = 10_000;
+
+/** The memory saver moves objects together, and gives the empty pages back. In a small heap, that costs much CPU for little. */
+export const modeOf = (heapBytes: number): string =>
+  heapBytes < largeHeapBytes ? '--no-memory-saver-mode' : '--memory-saver-mode';
+
 /** Call this first. V8 reads the size of the young generation only at its start, so this can replace the process by a new one. */
 export function fitHeap(): void {
   const { execPath, execArgv, argv } = process;
@@ -24,4 +33,10 @@ export function fitHeap(): void {
   if (flags.join() !== execArgv.join()) process.execve?.(execPath, [execPath, ...flags, ...argv.slice(1)], process.env);
   // V8 lets its heap grow to four times what lives there. Not on the command line, which agents get too.
   v8.setFlagsFromString('--heap-growing-percent=25');
+  let mode = modeOf(0);
+  setInterval(() => {
+    const next = modeOf(v8.getHeapStatistics().total_heap_size);
+    if (next !== mode) v8.setFlagsFromString(next);
+    mode = next;
+  }, lookMs).unref();
 }

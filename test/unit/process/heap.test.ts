@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { flagsOfAgents, flagsWithin } from '../../../src/process/heap.ts';
+import { flagsOfAgents, flagsWithin, modeOf } from '../../../src/process/heap.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { operatorSettings } from '../../../tools/build/operator-image.ts';
 
@@ -25,6 +25,14 @@ test.each([
 
 test('flags that a user has chosen stay', () => {
   expect([flagsWithin(0, []), flagsWithin(0, ['--max-semi-space-size=4'])]).toEqual([[], ['--max-semi-space-size=4']]);
+});
+
+test('V8 knows both modes, and only a large heap gets the memory saver', async () => {
+  const modes = [modeOf(130e6), modeOf(230e6)];
+  expect(modes).toEqual(['--no-memory-saver-mode', '--memory-saver-mode']);
+  // Node refuses a flag that V8 does not know, and setFlagsFromString does not.
+  const { stderr } = await promisify(execFile)(process.execPath, [...modes, '--eval', '0']);
+  expect(stderr).toBe('');
 });
 
 test('the new process has the ID, the arguments and the environment of the first one', async () => {
