@@ -4,18 +4,26 @@ import v8 from 'node:v8';
 /** The image starts Node with it. */
 const smallYoung = '--max-semi-space-size=2';
 
-/** Most objects of a pass then end before V8 moves them, also while many passes run. Needs 12 MB more. */
-const largeYoung = '--max-semi-space-size=8';
+const MiB = 1024 ** 2;
 
-const roomyBytes = 512 * 1024 ** 2;
+/** By the memory limit that has room for them. Most objects of a pass then end before V8 moves them, also while many passes run. */
+const youngSizes = [
+  // The memory saver would shrink it, again and again.
+  { fromBytes: 1024 * MiB, flags: ['--min-semi-space-size=16', '--max-semi-space-size=16'] },
+  { fromBytes: 512 * MiB, flags: ['--max-semi-space-size=8'] },
+];
 
 /** The flags of Node for a container with this memory limit. 0: it has none. */
-export const flagsWithin = (limitBytes: number, flags: readonly string[]): readonly string[] =>
-  limitBytes > 0 && limitBytes < roomyBytes ? flags : flags.map((flag) => (flag === smallYoung ? largeYoung : flag));
+export function flagsWithin(limitBytes: number, flags: readonly string[]): readonly string[] {
+  const young = youngSizes.find(({ fromBytes }) => limitBytes === 0 || limitBytes >= fromBytes);
+  return flags.flatMap((flag) => (flag === smallYoung ? (young?.flags ?? flag) : flag));
+}
 
 /** An agent has a memory limit of its own. */
-export const flagsOfAgents = (flags: readonly string[]): readonly string[] =>
-  flags.map((flag) => (flag === largeYoung ? smallYoung : flag));
+export function flagsOfAgents(flags: readonly string[]): readonly string[] {
+  const isLarge = (flag: string): boolean => youngSizes.some((young) => young.flags.includes(flag));
+  return [...new Set(flags.map((flag) => (isLarge(flag) ? smallYoung : flag)))];
+}
 
 /** About 600 clusters. */
 const largeHeapBytes = 200e6;

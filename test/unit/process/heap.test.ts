@@ -13,13 +13,15 @@ const ofImage = operatorSettings.entrypoint.slice(1, -1);
 const MiB = 1024 ** 2;
 
 test.each([
-  [256 * MiB, 2],
-  [511 * MiB, 2],
-  [512 * MiB, 8],
-  [0, 8],
-])('within %i bytes, a semi-space has %i MB', (limit, size) => {
+  [256 * MiB, '--max-semi-space-size=2'],
+  [511 * MiB, '--max-semi-space-size=2'],
+  [512 * MiB, '--max-semi-space-size=8'],
+  [1023 * MiB, '--max-semi-space-size=8'],
+  [1024 * MiB, '--min-semi-space-size=16 --max-semi-space-size=16'],
+  [0, '--min-semi-space-size=16 --max-semi-space-size=16'],
+])('within %i bytes, Node gets %s', (limit, expected) => {
   const flags = flagsWithin(limit, ofImage);
-  expect(flags).toEqual([`--max-semi-space-size=${String(size)}`]);
+  expect(flags).toEqual(expected.split(' '));
   expect(flagsOfAgents(flags)).toEqual(ofImage);
 });
 
