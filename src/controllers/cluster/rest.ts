@@ -104,7 +104,7 @@ function staysUntil(o: Observed, until: number): boolean {
  * The pause after a pulse that found nothing new, on a replica with so many clusters. It takes a hundred pulses a second for as long as a
  * hanging member is in the status within 15 s. Kubernetes reports a killed member.
  */
-export const pulseEveryMs = (clusters: number): number => Math.min(9_000, Math.max(5_000, clusters * 10));
+export const pulseEveryMs = (clusters: number): number => Math.min(8_000, Math.max(5_000, clusters * 10));
 
 const beatMs = 500;
 

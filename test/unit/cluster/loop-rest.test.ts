@@ -160,7 +160,7 @@ describe('on a replica with many clusters', () => {
   test.each([
     [500, 5_000],
     [700, 7_000],
-    [10_000, 9_000],
+    [10_000, 8_000],
   ])('%d clusters get a pulse every %d ms', async (clusters, ms) => {
     expect((await among(clusters)).operator.nextMs).toBe(ms);
   });
