@@ -81,6 +81,10 @@ const higher: Allows = (before = Infinity, now = Infinity) => Number(now) >= Num
 const lower: Allows = (before = -Infinity, now = -Infinity) => Number(now) <= Number(before);
 const sameOrNone: Allows = (before, now) => now === undefined || now === before;
 
+/** A group that is repeated zero times has words for people, and matches nothing. */
+const withoutHint = (pattern: unknown): unknown =>
+  typeof pattern === 'string' ? pattern.replace(/^\([^()]*\)\{0\}/, '') : pattern;
+
 const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.split('RULE');
 
 /** Each other keyword must stay as it is. */
@@ -91,8 +95,7 @@ const allowed: Readonly<Record<string, Allows>> = {
   default: moreFields,
   enum: (before, now) => now === undefined || (before !== undefined && moreItems(before, now)),
   required: (before, now) => moreItems(now, before),
-  // A group that is repeated zero times has words for people, and matches nothing.
-  pattern: (before, now) => sameOrNone(before, typeof now === 'string' ? now.replace(/^\([^()]*\)\{0\}/, '') : now),
+  pattern: (before, now) => sameOrNone(withoutHint(before), withoutHint(now)),
   format: sameOrNone,
   maximum: higher,
   maxLength: higher,

@@ -1,7 +1,20 @@
-// Test data of version 0.1.0, from commit c4d69d13. They never change: if a test with them fails, users of that version would fail too.
+// Test data of version 0.1.0 (commit c4d69d13) and of commit bc0428a2. They never change: if a test with them fails, users of that
+// release would fail too.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { zstdDecompressSync } from 'node:zlib';
 
-export const releasedPath = (name: string): string => join(import.meta.dirname, '../fixtures/0.1.0', name);
+export const releases = ['0.1.0', 'bc0428a2'] as const;
+export type Release = (typeof releases)[number];
 
-export const releasedText = (name: string): string => readFileSync(releasedPath(name), 'utf8');
+export const releasedPath = (name: string, release: Release = '0.1.0'): string =>
+  join(import.meta.dirname, '../fixtures', release, name);
+
+/** Decompresses a file whose name ends with `.zst`. */
+export function releasedText(name: string, release?: Release): string {
+  const content = readFileSync(releasedPath(name, release));
+  return String(name.endsWith('.zst') ? zstdDecompressSync(content) : content);
+}
+
+export const releasedLines = (name: string, release: Release): readonly string[] =>
+  releasedText(name, release).trim().split('\n');

@@ -1,18 +1,18 @@
-// Today's CRDs have all that those of 0.1.0 had, and accept what those stored. A new or changed rule of an old field needs `unlessStored`.
-// The test data never changes: its lines are what `outlineOf` returns for manifests/crd of 0.1.0.
-import { readFileSync } from 'node:fs';
-import { expect, test } from '@jest/globals';
+// Today's CRDs have all that those of earlier releases had, and accept what those stored. A new or changed rule of an old field needs `unlessStored`.
+// The test data never changes: its lines are what `outlineOf` returns for manifests/crd of each release.
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from '@jest/globals';
 import { unlessStored } from '../../../src/crd/schema.ts';
 import { breaks, outlineOf, type Keywords, type Part } from '../../support/crd-outline.ts';
+import { releasedLines, releasedPath, releases } from '../../support/released.ts';
 
-test.each(['etcdclusters', 'etcdoperations', 'etcdsnapshots', 'etcdsnapshotschedules'])(
-  'the CRD of %s breaks nothing of 0.1.0',
-  (plural) => {
-    const lines = readFileSync(`test/fixtures/0.1.0/crd/${plural}.jsonl`, 'utf8').trim().split('\n');
-    const released = lines.map((line): Part => JSON.parse(line));
-    expect(breaks(released, outlineOf(readFileSync(`manifests/crd/${plural}.yaml`, 'utf8')))).toEqual([]);
-  },
-);
+describe.each(releases)('the CRDs break nothing of %s', (release) => {
+  test.each(readdirSync(releasedPath('crd', release)))('%s', (file) => {
+    const released = releasedLines(`crd/${file}`, release).map((line): Part => JSON.parse(line));
+    const today = readFileSync(`manifests/crd/${file.replace('.jsonl', '.yaml')}`, 'utf8');
+    expect(breaks(released, outlineOf(today))).toEqual([]);
+  });
+});
 
 const changed = (before: Keywords, now: Keywords) => breaks([['a', before]], [['a', now]]);
 

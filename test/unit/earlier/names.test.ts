@@ -1,16 +1,21 @@
-// The names of version 0.1.0 that scripts, alerts and stored objects contain are still there.
+// The names of earlier releases that scripts, alerts and stored objects contain are still there.
 import { globSync, readFileSync } from 'node:fs';
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { annotations, inQuorumGate, labels, retentionFinalizer, snapshotFinalizer } from '../../../src/crd/labels.ts';
+import {
+  annotations,
+  inQuorumGate,
+  labels,
+  retentionFinalizer,
+  snapshotFinalizer,
+  switchFinalizer,
+} from '../../../src/crd/labels.ts';
 import { phases } from '../../../src/crd/phases.ts';
 import { reasons } from '../../../src/crd/reasons.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { alerts } from '../../../tools/monitoring/alerts.ts';
-import { releasedText } from '../../support/released.ts';
+import { releasedText, releases } from '../../support/released.ts';
 
-const names: Record<string, string[]> = parse(releasedText('names.yaml'));
-const metrics: Record<string, string[]> = parse(releasedText('metrics.yaml'));
 const conditions: { controller: string; types: string[]; reasons: string[] }[] = parse(releasedText('conditions.yaml'));
 
 const today: Readonly<Record<string, readonly string[]>> = {
@@ -22,20 +27,26 @@ const today: Readonly<Record<string, readonly string[]>> = {
     ...Object.values(annotations),
     retentionFinalizer,
     snapshotFinalizer,
+    switchFinalizer,
     inQuorumGate,
   ],
 };
 
-test.each(Object.entries(names))('no name of %s is missing', (kind, released) => {
-  expect(released.filter((name) => today[kind]?.includes(name) !== true)).toEqual([]);
-});
+describe.each(releases)('of %s', (release) => {
+  const names: Record<string, string[]> = parse(releasedText('names.yaml', release));
+  const metrics: Record<string, string[]> = parse(releasedText('metrics.yaml', release));
 
-test('each metric has its type and its labels', () => {
-  const { registry } = createMetrics();
-  for (const [name, [type, ...labelNames]] of Object.entries(metrics)) {
-    const metric = { type, labelNames: expect.arrayContaining(labelNames) };
-    expect({ [name]: registry.getSingleMetric(name) }).toMatchObject({ [name]: metric });
-  }
+  test.each(Object.entries(names))('no name of %s is missing', (kind, released) => {
+    expect(released.filter((name) => today[kind]?.includes(name) !== true)).toEqual([]);
+  });
+
+  test('each metric has its type and its labels', () => {
+    const { registry } = createMetrics();
+    for (const [name, [type, ...labelNames]] of Object.entries(metrics)) {
+      const metric = { type, labelNames: expect.arrayContaining(labelNames) };
+      expect({ [name]: registry.getSingleMetric(name) }).toMatchObject({ [name]: metric });
+    }
+  });
 });
 
 // They have no table. This notices a new name. The tests of each controller say when it reports which.

@@ -1,0 +1,39 @@
+// Rebuilds the simulated clusters in which bc0428a2 ran an EtcdOperation, by repeating each recorded call. So the status, the annotations
+// and the Pods with their tasks are exactly those that the old operator wrote.
+import { etcdOperations } from '../../src/crd/kinds.ts';
+import { all, turn } from './lifecycle.ts';
+import { Ground } from './loop.ts';
+import { releasedLines } from './released.ts';
+
+interface RecordedCall {
+  readonly now: number;
+  readonly to: 'ground' | 'kube' | 'others' | 'kubelet' | 'etcd' | 'feeders';
+  readonly call: string;
+  readonly args: readonly unknown[];
+}
+
+/** JSON has no type for the IDs of etcd. */
+const withBigints = (_: string, value: { bigint?: string } | null): unknown =>
+  value?.bigint === undefined ? value : BigInt(value.bigint);
+
+export interface Interrupted {
+  readonly ground: Ground;
+  /** The last call of the old operator, in words. */
+  readonly after: string;
+}
+
+/** A copy of the cluster after each call of the old operator, from the creation of the operation on. */
+export async function interruptedOperations(name: string): Promise<readonly Interrupted[]> {
+  const ground = new Ground();
+  ground.kubelet.nodes = 4;
+  const copies: Interrupted[] = [];
+  for (const [index, line] of releasedLines(`operations/${name}.jsonl.zst`, 'bc0428a2').entries()) {
+    const { now, to, call, args }: RecordedCall = JSON.parse(line, withBigints);
+    ground.now = now;
+    await Object(to === 'ground' ? ground : ground[to])[call](...args);
+    await turn();
+    const isInFlight = to !== 'ground' && (await all(ground, etcdOperations)).length > 0;
+    if (isInFlight) copies.push({ ground: new Ground(ground), after: `line ${String(index + 1)}: ${to}.${call}` });
+  }
+  return copies;
+}

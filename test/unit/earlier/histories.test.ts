@@ -1,0 +1,29 @@
+// Continuous backups of format 1 still open, with a task as bc0428a2 wrote it. test/contract/history-earlier.test.ts restores them.
+import { expect, test } from '@jest/globals';
+import { listChanges } from '../../../src/agent/keys/list-changes.ts';
+import { tasks } from '../../fixtures/bc0428a2/agents.ts';
+import { releasedHistory, type HistoryName } from '../../support/released-histories.ts';
+import { task as stored } from '../../support/snapshot-task.ts';
+
+async function changesIn(name: HistoryName) {
+  const { store, identities, clusterID, newest } = await releasedHistory(name);
+  const task = tasks.find((each) => each.kind === 'ListChanges');
+  if (task === undefined) throw new Error('the test data has no task ListChanges');
+  const cluster = { ...stored.cluster, id: clusterID };
+  const tools = { store, identities, progress: () => undefined, stopping: new AbortController().signal };
+  const now = () => Date.parse(newest.time) + 3_600_000;
+  return listChanges({ ...task, cluster, destination: stored.destination, askedTime: newest.time }, { ...tools, now });
+}
+
+const puts = [
+  { type: 'Put', revision: 5 },
+  { type: 'Put', revision: 4 },
+];
+
+test.each(['plain', 'encrypted', 'replaced'] as const)('the %s history has each change of a key', async (name) => {
+  expect(await changesIn(name)).toMatchObject({ changes: { items: [{ type: 'Delete', revision: 8 }, ...puts] } });
+});
+
+test('a void marker hides the later changes', async () => {
+  expect(await changesIn('voided')).toMatchObject({ changes: { items: puts } });
+});

@@ -1,0 +1,53 @@
+// What bc0428a2 left on PVCs, in ConfigMaps and in its Lease is still understood, and so is the log of its recorder.
+import { expect, test } from '@jest/globals';
+import { Memory } from '../../../src/controllers/cluster/memory.ts';
+import { latchAnnotations, latchOf } from '../../../src/controllers/cluster/observed/latch.ts';
+import { historyNoteIn } from '../../../src/crd/history-note.ts';
+import { annotations } from '../../../src/crd/labels.ts';
+import type { Lease } from '../../../src/kube/objects.ts';
+import { ownerOf, signsIn } from '../../../src/kube/share-table.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
+import { recorderLines } from '../../fixtures/bc0428a2/agents.ts';
+import { turnedOn } from '../../support/history-ground.ts';
+import { releasedLines, releasedText } from '../../support/released.ts';
+
+test('each latch on a PVC is read', () => {
+  for (const line of releasedLines('notes/pvc-annotations.jsonl', 'bc0428a2')) {
+    const { [annotations.storageHash]: _, ...latches }: Record<string, string> = JSON.parse(line);
+    expect(latchAnnotations(latchOf({ metadata: { annotations: latches } }))).toMatchObject(latches);
+  }
+});
+
+test('the ConfigMap of a history is read', () => {
+  for (const line of releasedLines('notes/history-configmaps.jsonl', 'bc0428a2')) {
+    const configMap = JSON.parse(line);
+    expect(historyNoteIn(configMap)).toMatchObject(JSON.parse(configMap.data['history.json']));
+  }
+});
+
+const withBase = recorderLines.map(({ history }) => history).filter(({ newestBase }) => newestBase !== undefined);
+
+test.each(withBase)('the line of the recorder from $time gives the range that can be restored', async (state) => {
+  const { ground, histories } = await turnedOn();
+  ground.now = Date.parse(state.time);
+  await histories.pass();
+  await ground.says(state);
+  await histories.pass();
+  expect(await ground.verdict()).toBe('True HistoryOnTime');
+  const from = rfc3339(Date.parse(state.from ?? ''));
+  expect((await ground.note())?.backup).toMatchObject({ from, oldestBase: state.oldestBase });
+});
+
+test('the Lease says which replica works in a namespace', () => {
+  const lease: Lease = JSON.parse(releasedText('notes/lease.json', 'bc0428a2'));
+  const [other, leader] = signsIn(lease);
+  expect([other?.state, leader?.identity]).toEqual(['Working', lease.spec?.holderIdentity]);
+  expect([ownerOf(lease, 'prod'), ownerOf(lease, 'default')]).toEqual([leader?.identity, other?.identity]);
+});
+
+test('the timers of a member that is down continue', () => {
+  const note = releasedText('notes/timers.json', 'bc0428a2');
+  const memory = new Memory(() => true);
+  memory.inherit(note, 0);
+  expect(JSON.parse(memory.note(0) ?? '')).toEqual(JSON.parse(note));
+});

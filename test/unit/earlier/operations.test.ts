@@ -1,0 +1,65 @@
+// An EtcdOperation that bc0428a2 has begun succeeds under this version, whichever write was the last one of the old operator.
+import { expect, test } from '@jest/globals';
+import { labels } from '../../../src/crd/labels.ts';
+import { services } from '../../../src/kube/objects.ts';
+import { statusIn } from '../../support/copies.ts';
+import { inSnapshot } from '../../support/fake-restore.ts';
+import { expectWhole, untilSettled, untilTrue } from '../../support/loop-end.ts';
+import { at, Operator, type Ground } from '../../support/loop.ts';
+import { both, operationOf, Operations } from '../../support/operations.ts';
+import { old } from '../../support/ready-copy.ts';
+import { interruptedOperations } from '../../support/released-operations.ts';
+import { shareOf } from '../../support/share.ts';
+
+const slowMachine = 240_000;
+
+/** Runs the current controllers from each point of the recording to the end, and then the check. */
+async function finishEach(name: string, check: (ground: Ground, after: string) => Promise<void>): Promise<void> {
+  const interrupted = await interruptedOperations(name);
+  expect(interrupted).not.toEqual([]);
+  for (const { ground, after } of shareOf(interrupted)) {
+    const operator = new Operator(ground);
+    const resultOf = async () => (await operationOf(ground, 'go'))?.status?.result;
+    await untilTrue(ground, both(operator, new Operations(ground)), async () => (await resultOf()) !== undefined);
+    await untilSettled(ground, operator);
+    const end = { after, result: await resultOf(), errors: operator.errors, violations: ground.etcd.violations };
+    expect(end).toEqual({ after, result: 'Succeeded', errors: [], violations: [] });
+    await check(ground, after);
+  }
+}
+
+/** The data was replaced exactly once, and each of three members has these entries. */
+async function expectReplaced(ground: Ground, after: string, entries: readonly object[]): Promise<void> {
+  const { clusterID, recoveries, members = [] } = await statusIn(ground);
+  const asked = (await operationOf(ground, 'go'))?.spec.clusterID;
+  const once = [{ clusterID: asked, newClusterID: clusterID }];
+  expect({ after, recoveries }).toMatchObject({ after, recoveries: once });
+  const logs = await Promise.all(members.map(async ({ name }) => (await ground.kubelet.diskOf(name)).log));
+  expect({ after, logs }).toEqual({ after, logs: Array(3).fill(expect.arrayContaining([...entries])) });
+}
+
+test(
+  'a Restore in place',
+  () => finishEach('restore', (ground, after) => expectReplaced(ground, after, inSnapshot)),
+  slowMachine,
+);
+
+test(
+  'a RecoverQuorum',
+  () =>
+    finishEach('recover-quorum', (ground, after) => expectReplaced(ground, after, [{ type: 'write', key: 'key-1' }])),
+  slowMachine,
+);
+
+test(
+  'a Switch',
+  () =>
+    finishEach('switch', async (ground, after) => {
+      const { isFenced, isPromoted, violations } = ground.feeders.switch;
+      const serves = (await ground.others.get(services, old)).spec?.selector?.[labels.cluster];
+      const end = { after, isFenced, isPromoted, violations, serves };
+      expect(end).toEqual({ after, isFenced: true, isPromoted: true, violations: [], serves: at.name });
+      await expectWhole(ground, 3, after);
+    }),
+  slowMachine,
+);
