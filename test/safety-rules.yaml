@@ -253,7 +253,16 @@ test/unit/cluster/report.test.ts:
   - the size in the spec is never lower than the volumes of the voters
 test/unit/cluster/restart.test.ts:
   - an operation that is complete or deleted restarts nothing
+test/contract/etcd-tokens.contract.ts:
+  - after any restore or recovery, an old simple token is refused at once
+  - restored data starts above the raft index of its snapshot and of the replaced cluster, whatever the clock says
+test/unit/etcd/first-index.test.ts:
+  - restores in a row never put the raft index ahead of the clock
+  - a wrong clock never gives a raft index that a float cannot hold
+test/unit/cluster/highest-index.test.ts:
+  - the status keeps the raft index of members that no longer answer
 test/unit/cluster/restore-source.test.ts:
+  - a growing raft index does not start a restore again
   - without a choice of a person, verified snapshots go first
   - the snapshot of another etcd cluster never comes back by itself
   - a cluster that began with a snapshot goes back only to that one

@@ -2621,6 +2621,10 @@ spec:
                     required:
                       - clusterID
                       - time
+                highestRaftIndex:
+                  type: integer
+                  format: int64
+                  description: The highest raft index that the operator has seen, rounded down to millions. Restored data starts above it, also if a clock is wrong.
                 integrity:
                   description: What the operator knows about the data of the members. Absent before the first comparison.
                   type: object

@@ -4,13 +4,13 @@ import { dirname, join } from 'node:path';
 import { restorePaths } from '../etcd/restore.ts';
 import { sync } from '../stores/volume-files.ts';
 import { Failure } from './failure.ts';
+import { liftIndex } from './lift-index.ts';
 import { requireAuth } from './require-auth.ts';
 import { namesIn, noted, restoredBefore } from './restored-volume.ts';
-import { liftIndex } from './standby/lift-index.ts';
 import type { Answer, FinishTask } from './task.ts';
 import { turnOff } from './turn-off.ts';
 
-export async function finishRestore(task: FinishTask): Promise<Answer> {
+export async function finishRestore(task: FinishTask, now: () => number = Date.now): Promise<Answer> {
   const before = await restoredBefore(task);
   if (before !== undefined) return before;
   const { folder, dataDir, copy, auth } = task;
@@ -23,7 +23,7 @@ export async function finishRestore(task: FinishTask): Promise<Answer> {
   const database = join(data, 'member/snap/db');
   if (auth === 'Require') await requireAuth(database);
   await turnOff(database, { auth: auth === 'TurnOff' });
-  await liftIndex(folder);
+  await liftIndex(task, now());
   await syncAll(data);
   await rm(snapshot, { force: true });
   if (copy !== undefined) await rm(copy, { recursive: true, force: true });

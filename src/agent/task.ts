@@ -121,6 +121,8 @@ export interface FinishTask extends RestoredVolume {
   readonly copy?: string;
   /** `TurnOff`: also authentication. Users and roles stay in the data. `Require`: data without authentication is refused. */
   readonly auth: 'Keep' | 'TurnOff' | 'Require';
+  /** The highest raft index that the operator has seen in the cluster that this data replaces. */
+  readonly replacedIndex?: number;
 }
 
 /** Copies the data of an old member to the volume of the member that will be restored. The old volume is only read. */

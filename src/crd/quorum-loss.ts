@@ -26,6 +26,10 @@ const names = (description: string) => list(description, text('Name of a member.
 const logIndex = (description: string) =>
   Type.Optional(Type.Unsafe<number>({ type: 'integer', format: 'int64', description }));
 
+export const highestRaftIndex = logIndex(
+  'The highest raft index that the operator has seen, rounded down to millions. Restored data starts above it, also if a clock is wrong.',
+);
+
 export const quorumLossStatus = object(
   'Whose data is left after a loss of quorum. Absent while the cluster has a quorum, while members start, and if the data was in memory.',
   {

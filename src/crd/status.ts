@@ -4,7 +4,7 @@ import { checkNote } from './check.ts';
 import { backupStatus, integrityOfHistory } from './history.ts';
 import { messages } from './messages.ts';
 import { phases, type Phase } from './phases.ts';
-import { quorumLossStatus, recovery } from './quorum-loss.ts';
+import { highestRaftIndex, quorumLossStatus, recovery } from './quorum-loss.ts';
 import { reached, type Restore } from './restore.ts';
 import { flag, integer, list, object, opaque, size, text, time, word, type Rule } from './schema.ts';
 import { canBeginAgain, onlyForward, standbyStatus } from './standby.ts';
@@ -276,6 +276,7 @@ export const status = object(
     check: Type.Optional(checkNote),
     quorumLoss: Type.Optional(quorumLossStatus),
     recoveries: Type.Optional(list('The last 16 times that the data of the cluster was replaced.', recovery, 16)),
+    highestRaftIndex,
     integrity: Type.Optional(integrity),
     lastSnapshot: Type.Optional(lastSnapshot),
     backup: Type.Optional(backupStatus),

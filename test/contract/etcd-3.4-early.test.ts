@@ -16,6 +16,7 @@ import { earlyEtcd, type Place, type RealGround } from '../support/etcd-ground.t
 import { runRestore, startForced } from '../support/restores.ts';
 import { secureMember } from '../support/secure-member.ts';
 import { argumentsContract, started } from './etcd-arguments.contract.ts';
+import { tokensContract } from './etcd-tokens.contract.ts';
 
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
@@ -26,6 +27,7 @@ async function call({ host }: Place, path: string, body: object) {
 
 (hasPrebuilt() ? describe : describe.skip)('an early patch of 3.4', () => {
   argumentsContract(versions.prebuilt.etcd, earlyEtcd);
+  tokensContract('3.4', earlyEtcd);
 
   describe('a member', () => {
     jest.setTimeout(120_000);

@@ -2,15 +2,13 @@
 // that starts alone on a copy, and etcd's own tool. The disk of the third one stays as it was.
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { copyMember, saveCopy } from '../../src/agent/copy-member.ts';
-import { finishRestore } from '../../src/agent/finish-restore.ts';
 import { rootEntries } from '../../src/controllers/cluster/assess/auth.ts';
 import { voidedTicket } from '../../src/etcd/ticket.ts';
 import type { Minor } from '../../src/etcd/versions.ts';
 import { realEtcd, type Place, type RealGround } from '../support/etcd-ground.ts';
-import { runRestore, startForced } from '../support/restores.ts';
+import { recoverAsPod } from '../support/recovered.ts';
 
 const writes = 400;
 const password = 'secret';
@@ -81,26 +79,6 @@ export function survivorContract(minor: Minor): void {
       return hash.digest('hex');
     }
 
-    /** As the containers of the Pod do. Resolves to the new member, which has not started. */
-    async function recover(from: string, attempts = 1): Promise<Place> {
-      const place = ground.place(`new-${basename(from)}`);
-      const { name, peerURL, host } = place;
-      const [folder, copy] = [join(ground.folder, `restore-${name}`), join(ground.folder, `copy-${name}`)];
-      const volume = { folder, dataDir: join(ground.folder, name) };
-      const tools = { stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000, host };
-      for (let attempt = 0; attempt < attempts; attempt += 1) {
-        const { lastEntry } = Object(await copyMember({ kind: 'Copy', ...volume, copy, from }));
-        expect(lastEntry).toEqual({ term: expect.any(Number), index: expect.any(Number) });
-        await using _ = await startForced(minor, { name, copy, host });
-        await saveCopy({ kind: 'Save', ...volume, copy }, tools);
-      }
-      await runRestore(minor, { version: ground.version, name, peerURL, folder, token: 'new', revisionJump: 1_000 });
-      const done = await finishRestore({ kind: 'Finish', ...volume, copy, auth: 'Keep' });
-      expect(done).toMatchObject({ ok: true, isRestored: true });
-      expect(await readdir(ground.folder)).not.toContain(basename(copy));
-      return place;
-    }
-
     test('no acknowledged write that the member had is missing, also if the first attempt was killed', async () => {
       const places = ['a', 'b', 'c'].map((name) => ground.place(name));
       const acknowledged = await killUnderWrites(places);
@@ -110,7 +88,7 @@ export function survivorContract(minor: Minor): void {
       const had = acknowledged.filter((key) => log.includes(`the value of ${key}`));
       expect(had.length).toBeGreaterThan(writes / 2);
 
-      const place = await recover(from, 2);
+      const place = await recoverAsPod(ground, minor, from, 2);
       ground.start(place, voidedTicket(place, { token: 'new' }));
       let token = '';
       await until(async () => (token = await logIn(place)) !== '');
@@ -137,7 +115,7 @@ export function survivorContract(minor: Minor): void {
       await until(async () => (await ground.etcd.status(learner)).raftAppliedIndex >= raftIndex);
       await Promise.all([voter, learner].map((place) => ground.stop(place)));
 
-      const place = await recover(join(ground.folder, learner.name));
+      const place = await recoverAsPod(ground, minor, join(ground.folder, learner.name));
       ground.start(place, voidedTicket(place, { token: 'new' }));
       await until(async () => (await ground.etcd.members(place)).length === 1);
       expect(await call(place, 'kv/range', { key: base64('key-49') })).toMatchObject({ count: '1' });

@@ -6,6 +6,8 @@
  */
 import { feederContract } from './etcd-feeder.contract.ts';
 import { momentsContract } from './etcd-moments.contract.ts';
+import { tokensContract } from './etcd-tokens.contract.ts';
 
 feederContract('3.7');
 momentsContract('3.7');
+tokensContract('3.7');

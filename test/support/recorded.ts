@@ -25,7 +25,7 @@ import { task } from './snapshot-task.ts';
 
 const quiet = { progress: () => undefined, stopping: new AbortController().signal, silenceMs: 20_000 };
 
-async function started(ground: RealGround, place: Place): Promise<void> {
+export async function started(ground: RealGround, place: Place): Promise<void> {
   const answers = () =>
     fetch(`http://${place.host}:2379/health`).then(
       ({ ok }) => ok,
@@ -40,7 +40,7 @@ async function started(ground: RealGround, place: Place): Promise<void> {
 
 export class Recorded {
   readonly store = new MemoryStore();
-  readonly place: Place;
+  place: Place;
   /** The clock of the history. */
   second = 0;
   revision = 1n;
@@ -59,7 +59,16 @@ export class Recorded {
   async start(): Promise<void> {
     this.#ground.start(this.place, { state: 'new', members: [this.place], token: this.place.name });
     await started(this.#ground, this.place);
-    const clusterID = toHex((await this.#ground.etcd.status(this.place)).header.clusterID);
+    await this.adopt(this.place);
+  }
+
+  /** Begins the history of a member that runs already. */
+  async adopt(place: Place): Promise<void> {
+    const { header } = await this.#ground.etcd.status(place);
+    const clusterID = toHex(header.clusterID);
+    this.place = place;
+    this.revision = header.revision;
+    this.#stored = header.revision;
     const shelf = new Shelf(this.store, task.destination, task.cluster);
     this.#chain = new Chain(shelf, this.#recipients, { clusterID, begin: at(0), cause: 'NewCluster' });
     await this.segment();
@@ -136,6 +145,9 @@ export interface Asked extends Partial<Omit<FetchTask, 'replay'>> {
   readonly replay?: Without<NonNullable<FetchTask['replay']>, 'copy'>;
   readonly revisionJump?: number;
   readonly identities?: string;
+  readonly replacedIndex?: number;
+  /** The clock of the node. */
+  readonly now?: () => number;
 }
 
 /** Resolves when the restored member serves. */
@@ -143,7 +155,7 @@ export async function restoreAsPod(
   ground: RealGround,
   minor: Minor,
   store: Store,
-  { replay, revisionJump = 0, identities = '', ...asked }: Asked,
+  { replay, revisionJump = 0, identities = '', replacedIndex = 0, now, ...asked }: Asked,
 ): Promise<{ readonly place: Place; readonly answer: Answer }> {
   const place = ground.place(`restored-${crypto.randomUUID().slice(0, 8)}`);
   const { name, host, peerURL } = place;
@@ -160,7 +172,7 @@ export async function restoreAsPod(
     await replayHistory({ ...fetch, kind: 'Replay', copy }, tools);
   }
   await runRestore(minor, { version, name, peerURL, folder, token: name, revisionJump });
-  const answer = await finishRestore({ kind: 'Finish', folder, dataDir, copy, auth: 'Keep' });
+  const answer = await finishRestore({ kind: 'Finish', folder, dataDir, copy, auth: 'Keep', replacedIndex }, now);
   ground.start(place, voidedTicket(place, { token: name }));
   await started(ground, place);
   return { place, answer };

@@ -66,3 +66,6 @@ export function numbersIn(bytes: Uint8Array): readonly number[] {
   }
   return numbers;
 }
+
+/** The log that etcd's tool makes for a restored member. */
+export const restoredLog = (): Buffer => walFile([entry(1, 1), state(1, 1, 1), snapshot(1, 1)]).bytes;

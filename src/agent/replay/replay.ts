@@ -15,6 +15,7 @@ import { entriesOf } from '../history/reader.ts';
 import { Requests } from '../history/requests.ts';
 import { Shelf } from '../history/shelf.ts';
 import type { Way } from '../history/way.ts';
+import { noteSnapshotIndex } from '../lift-index.ts';
 import { noteSource } from '../restored-volume.ts';
 import { databaseSize } from '../sealed-file.ts';
 import type { Answer } from '../task.ts';
@@ -61,6 +62,7 @@ async function replayTo(task: ReplayTask, route: WithWay, tools: ReplayTools): P
     if (!isExcused(error, route, ['VerificationFailed'])) throw error;
     return { warning: `Only the snapshot was restored. ${error.message}` };
   }
+  await noteSnapshotIndex(task.folder);
   await rm(path);
   await copy.save(path);
   const reached = { ...ended, revision: String(copy.revision), ...player.compared };

@@ -1,6 +1,7 @@
 // The one snapshot that all members of a copy are restored from, and the writes behind it.
 // Danger avoided: the source compacts while the members are restored. So the watch runs before the snapshot begins.
 import { randomBytes } from 'node:crypto';
+import { firstIndex } from '../../etcd/first-index.ts';
 import type { Base, FeederState, Origin } from './feed-task.ts';
 import type { BaseHeader } from './fetch-base.ts';
 import { Reading } from './reading.ts';
@@ -94,9 +95,10 @@ export class BaseTaker implements Disposable {
     users.learn(file.holdings);
     const id = randomBytes(8).toString('hex');
     const versions = { etcdVersion: version, ...(storageVersion === undefined ? {} : { storageVersion }) };
+    const indexes = { raftIndex: String(raftIndex), firstIndex: String(firstIndex(raftIndex, Date.now())) };
     return {
       base: { id, origin: { ...origin, revision: String(contents.revision) }, size, hasAuth: hasAuth(file.holdings) },
-      header: { ...versions, contains, database: { size }, raftIndex: String(raftIndex) },
+      header: { ...versions, contains, database: { size }, ...indexes },
       file,
     };
   }

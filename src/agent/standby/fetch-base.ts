@@ -3,20 +3,26 @@ import { readFile, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { indexLead } from '../../etcd/first-index.ts';
 import { restorePaths } from '../../etcd/restore.ts';
 import { emptyFolder } from '../download.ts';
 import { Failure, wordsOf } from '../failure.ts';
 import { refuseUnfit, type Database } from '../find-snapshot.ts';
+import { noteFirstIndex } from '../lift-index.ts';
 import { noteSource, restoredBefore, withRoom } from '../restored-volume.ts';
 import { withinTime } from '../silence.ts';
 import type { Answer } from '../task.ts';
 import { reporting, type ReadTools } from '../transfer.ts';
 import { feederKeyFile, type FetchBaseTask } from './feed-task.ts';
-import { noteIndex } from './lift-index.ts';
 import { securedRequest } from './secured.ts';
 
-/** As JSON in the header `baseHeader`. `raftIndex`: of the source, in decimal digits. */
-export type BaseHeader = Database & { readonly raftIndex: string };
+/** As JSON in the header `baseHeader`, with indexes in decimal digits. */
+export interface BaseHeader extends Database {
+  /** Of the source. */
+  readonly raftIndex: string;
+  /** Where all members start. An older feeder sends none: its members start `indexLead` above the source. */
+  readonly firstIndex?: string;
+}
 export const baseHeader = 'x-base';
 
 export interface BaseTools extends Pick<ReadTools, 'progress' | 'stopping'> {
@@ -35,7 +41,7 @@ export async function fetchFromFeeder(task: FetchBaseTask, tools: BaseTools): Pr
     const base: BaseHeader = JSON.parse(String(answer.headers[baseHeader]));
     refuseUnfit(base, task);
     await emptyFolder(task.folder);
-    await noteIndex(task.folder, BigInt(base.raftIndex));
+    await noteFirstIndex(task.folder, BigInt(base.firstIndex ?? BigInt(base.raftIndex) + indexLead));
     using _ = reporting(tools, () => (answer.socket.bytesRead / base.database.size) * 100);
     const silent = () => new Failure('SnapshotInterrupted', `The feeder sent nothing for ${tools.silenceMs / 1000} s.`);
     const pieces = withinTime<Buffer>(answer, tools.silenceMs, silent);

@@ -485,6 +485,7 @@ export const fields = {
     'status.recoveries.survivor',
     'status.recoveries.lastIndex',
     'status.recoveries.givenUp',
+    'status.highestRaftIndex',
     'status.integrity',
     'status.integrity.comparedTime',
     'status.integrity.members',

@@ -52,6 +52,7 @@ test('begins again, whatever an earlier attempt has left', async () => {
 
 test('is deleted when the member has its data, and is never made again', async () => {
   await copyMember(task);
+  await writeFile(join(task.folder, 'snapshot.db'), databaseFile('3.6'));
   // What etcd's own tool makes of the snapshot.
   await cp(task.from, join(task.folder, 'data'), { recursive: true });
   await writeFile(join(task.folder, 'data/member/snap/db'), databaseFile('3.6'));

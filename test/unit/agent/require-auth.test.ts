@@ -9,6 +9,7 @@ import { finishRestore } from '../../../src/agent/finish-restore.ts';
 import { noteSource } from '../../../src/agent/restored-volume.ts';
 import type { Answer } from '../../../src/agent/task.ts';
 import { databaseOf, databaseWithAuth } from '../../support/databases.ts';
+import { restoredLog } from '../../support/wal.ts';
 
 let volume: string;
 beforeEach(async () => {
@@ -18,10 +19,11 @@ afterEach(() => rm(volume, { recursive: true }));
 
 async function finish(database: Buffer): Promise<Answer> {
   const place = { folder: join(volume, 'restore'), dataDir: join(volume, 'data') };
-  for (const [file, bytes] of Object.entries({ 'wal/0.wal': 'log', 'snap/db': database })) {
+  for (const [file, bytes] of Object.entries({ 'wal/0.wal': restoredLog(), 'snap/db': database })) {
     await mkdir(join(place.folder, 'data/member', file, '..'), { recursive: true });
     await writeFile(join(place.folder, 'data/member', file), bytes);
   }
+  await writeFile(join(place.folder, 'snapshot.db'), database);
   await noteSource(place, {});
   return finishRestore({ kind: 'Finish', ...place, auth: 'Require' }).catch(answerTo);
 }

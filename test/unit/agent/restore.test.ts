@@ -15,6 +15,7 @@ import { StoreError } from '../../../src/errors.ts';
 import { databaseFile, databaseOf, piecesOf } from '../../support/databases.ts';
 import { MemoryStore } from '../../support/memory-store.ts';
 import { withFaults, writeAndRead } from '../../support/store-faults.ts';
+import { restoredLog } from '../../support/wal.ts';
 
 const database = databaseFile('3.6');
 const folderInStore = 'backups/prod/etcd/';
@@ -102,7 +103,7 @@ const downloaded = (): Promise<Buffer> => readFile(join(task.folder, 'snapshot.d
 /** What etcd's own tool leaves. */
 async function restoreData(): Promise<void> {
   for (const folder of ['wal', 'snap']) await mkdir(join(task.folder, 'data/member', folder), { recursive: true });
-  await writeFile(join(task.folder, 'data/member/wal/0.wal'), 'log');
+  await writeFile(join(task.folder, 'data/member/wal/0.wal'), restoredLog());
   await writeFile(join(task.folder, 'data/member/snap/db'), databaseOf('3.6'));
 }
 

@@ -172,3 +172,8 @@ test('a newer snapshot of the schedule does not start a restore again, and an ed
   expect(restorePodHash({ ...input, location: newer })).toBe(restorePodHash(input));
   expect(restorePodHash({ ...input, restore: { ...fromSnapshot, revisionJump: 0 } })).not.toBe(restorePodHash(input));
 });
+
+test('the agent learns the raft index of the old members, and its growth does not start a restore again', () => {
+  expect(tasks({ replacedIndex: 2 ** 50 }).at(-1)).toMatchObject({ kind: 'Finish', replacedIndex: 2 ** 50 });
+  expect(restorePodHash({ ...input, replacedIndex: 2 ** 50 })).toBe(restorePodHash(input));
+});

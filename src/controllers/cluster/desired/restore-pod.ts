@@ -3,7 +3,7 @@
 // Why a Pod of its own: docs/decisions/0023-restores.md
 import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
 import type { Replay, Target } from '../../../agent/replay/replay-task.ts';
-import { identitiesFolder, survivorFolder, type FetchTask, type Task } from '../../../agent/task.ts';
+import { identitiesFolder, survivorFolder, type FetchTask, type FinishTask, type Task } from '../../../agent/task.ts';
 import type { Destination } from '../../../crd/destination.ts';
 import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
@@ -56,6 +56,8 @@ interface Place {
   readonly peerURL: string;
   /** How often the data of the cluster was replaced before. Default: never. */
   readonly replaced?: number;
+  /** From `status.highestRaftIndex`. */
+  readonly replacedIndex?: number | undefined;
   /** Data without authentication is refused, whatever the restore says. */
   readonly needsAuth?: boolean;
 }
@@ -95,12 +97,14 @@ export function podOf(input: RestoringInput, podHash: string, work: Raw<V1PodSpe
 
 /**
  * A new version of the operator, or a newer snapshot of the schedule, does not start a long restore again. So what a new version adds to all such
- * Pods belongs in `agentPod`, which this hash does not cover.
+ * Pods belongs in `agentPod`, which this hash does not cover. Nor does it cover the raft index, which grows while the old members serve.
  */
-export const restorePodHash = (input: RestorePodInput): string =>
-  'survivor' in input
-    ? hash([restorePodSpec({ ...input, program: noProgram })])
-    : hash([input.restore, restorePodSpec({ ...input, program: noProgram, location: noLocation })]);
+export function restorePodHash(input: RestorePodInput): string {
+  const stable = { ...input, program: noProgram, replacedIndex: undefined };
+  return 'survivor' in stable
+    ? hash([restorePodSpec(stable)])
+    : hash([stable.restore, restorePodSpec({ ...stable, location: noLocation })]);
+}
 
 export const noProgram: Program = { image: '', command: [], pullSecrets: [] };
 const noLocation: SnapshotLocation = { destination: { type: 'VolumeClaim' } };
@@ -219,8 +223,8 @@ export function withFullRequests(pod: Pod): Pod | undefined {
 function finishContainer(input: RestorePodInput): Raw<V1Container> {
   const volume = { folder: folderOf(input), dataDir: dataPath };
   const auth = input.needsAuth === true ? 'Require' : (input.restore?.auth ?? 'Keep');
-  const rest = { auth, ...(hasCopy(input) ? { copy: copyOf(input) } : {}) } as const;
-  return agentOf(input, 'finish', { kind: 'Finish', ...volume, ...rest }, [data]);
+  const rest = { copy: hasCopy(input) ? copyOf(input) : undefined, replacedIndex: input.replacedIndex };
+  return agentOf(input, 'finish', withoutUndefined<FinishTask>({ kind: 'Finish', ...volume, auth, ...rest }), [data]);
 }
 
 const readingContainer = (input: RestoringInput): Raw<V1Container> =>

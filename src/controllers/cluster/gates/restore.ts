@@ -138,8 +138,9 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: Member): Rest
   const { restore, token, version } = record;
   if (program === undefined) return undefined;
   const [cluster, spec] = [clusterName(o), specForMember(o, m)];
-  const replaced = o.cluster.status?.recoveries?.length ?? 0;
-  const place = { member: m.name, peerURL: m.peerURL, replaced, needsAuth: needsAuthInData(o.cluster) };
+  const { recoveries = [], highestRaftIndex: replacedIndex } = o.cluster.status ?? {};
+  const replaced = recoveries.length;
+  const place = { member: m.name, peerURL: m.peerURL, replaced, replacedIndex, needsAuth: needsAuthInData(o.cluster) };
   const input = { cluster, spec, settings: o.settings, version, token, program, ...place };
   const survivor = survivorOf(o, record);
   // After a loss of quorum, the list already has this recovery.

@@ -60,3 +60,13 @@ function sourceOf(o: Observed, bootstrap: BootstrapStatus | undefined): Pick<Rec
   const [, index] = first?.latch.copiedEntry?.split('/') ?? [];
   return { ...(survivor && { survivor }), ...(index && { lastIndex: Number(index) }) };
 }
+
+/** Rounded down, so that writes to etcd rarely change the status. */
+const indexStep = 1_000_000;
+
+/** For a later restore, when possibly no member answers any more. */
+export function highestRaftIndex({ cluster, members }: Observed): number | undefined {
+  const seen = members.map((m) => Math.floor((answerOf(m)?.raftIndex ?? 0) / indexStep) * indexStep);
+  const highest = Math.max(cluster.status?.highestRaftIndex ?? 0, ...seen);
+  return highest === 0 ? undefined : highest;
+}

@@ -29,7 +29,7 @@ import { conditions, lastSnapshot } from './conditions.ts';
 import { memberStatuses } from './members.ts';
 import { phaseOf, rolloutStatus } from './phase.ts';
 import { history, planStatus, type Failure } from './plan.ts';
-import { quorumLoss, recoveriesOf } from './quorum-loss.ts';
+import { highestRaftIndex, quorumLoss, recoveriesOf } from './quorum-loss.ts';
 import { standbyStatus, statusOfCopy } from './standby.ts';
 import { switchStatus } from './switch.ts';
 import { warningsOf } from './warnings.ts';
@@ -58,6 +58,7 @@ export function statusOf(o: Observed, plan: Plan, failure?: Failure): EtcdCluste
     history: history(o, plan),
     step: openStep(o, plan),
     ...identity(o, plan),
+    highestRaftIndex: highestRaftIndex(o),
     integrity: integrityStatus(o),
     check: checkNote(o, plan),
     quorumLoss: quorumLoss(o),

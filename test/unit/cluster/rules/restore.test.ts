@@ -237,3 +237,8 @@ test('each new etcd cluster starts above all revisions before, also with the sam
     '--bump-revision=2000000000',
   ]);
 });
+
+test('a restore starts above the highest raft index in the status', () => {
+  const highestRaftIndex = 2 ** 50;
+  expect(inputOf(withStatus({ highestRaftIndex })(born(waiting)), waiting).replacedIndex).toBe(highestRaftIndex);
+});
