@@ -187,6 +187,10 @@ test/unit/cluster/loop-recovery-waits.test.ts:
   - an operation from the time with a quorum never recovers a cluster
 test/unit/cluster/loop-resize.test.ts:
   - no member restarts for resources that the namespace refuses
+test/unit/cluster/loop-same-name.test.ts:
+  - a Restore that is applied again under the same name never restores what the deleted one asked for
+  - no operation reports the recovery of a deleted one with the same name as its own
+  - a Restore that an older operator has noted by name finishes without a second download
 test/unit/cluster/loop-restore-in-place.test.ts:
   - an operation replaces only the etcd cluster that it names
   - an etcd cluster whose data was replaced never comes back
@@ -833,6 +837,7 @@ test/unit/cluster/loop-switch-services.test.ts:
   - a Service that the operator is not allowed to change stops the switch before the fence
   - an old Pod that the operator is not allowed to delete stops the switch before the fence
 test/unit/cluster/rules/switch.test.ts:
+  - the switch of a deleted operation is taken back, also if another one has its name and its age
   - the members do not take over if the source has accepted a write behind the fence
   - a Switch runs once, for its cluster ID, and begins within a minute or never
 test/unit/cluster/rules/takeover.test.ts:

@@ -2,7 +2,7 @@
 import { Type } from '@sinclair/typebox';
 import { duration } from './duration.ts';
 import { messages } from './messages.ts';
-import { choice, flag, list, object, text, time } from './schema.ts';
+import { choice, flag, list, object, operationUID, text, time } from './schema.ts';
 
 export const quorumLossSpec = object(
   'What the operator does after the data of so many members is lost that the others are no quorum. The operator never gives up members that can come back.',
@@ -65,6 +65,7 @@ export const recovery = object('An earlier etcd cluster, whose data was replaced
   operation: Type.Optional(
     text('Name of the EtcdOperation that asked for this. Absent if spec.recovery.quorumLoss did.', { maxLength: 63 }),
   ),
+  operationUID,
   time: time('When the operator began to stop the old members.'),
   survivor: Type.Optional(
     text('After a loss of quorum: the old member whose data the new cluster has.', { maxLength: 63 }),

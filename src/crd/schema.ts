@@ -150,3 +150,10 @@ export function opaque<T>(description: string): TUnsafe<T> {
 function keywords(description: string, { rules, ...rest }: Options): Record<string, unknown> {
   return { description, ...rest, ...(rules === undefined ? {} : { 'x-kubernetes-validations': rules }) };
 }
+
+/** Beside the name of an EtcdOperation in a status. */
+export const operationUID = Type.Optional(
+  text('UID of that EtcdOperation: a later one can have the same name. Absent if an older operator has written this.', {
+    maxLength: 64,
+  }),
+);

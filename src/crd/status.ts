@@ -6,7 +6,7 @@ import { messages } from './messages.ts';
 import { phases, type Phase } from './phases.ts';
 import { highestRaftIndex, quorumLossStatus, recovery } from './quorum-loss.ts';
 import { reached, type Restore } from './restore.ts';
-import { flag, integer, list, object, opaque, size, text, time, word, type Rule } from './schema.ts';
+import { flag, integer, list, object, opaque, operationUID, size, text, time, word, type Rule } from './schema.ts';
 import { canBeginAgain, onlyForward, standbyStatus } from './standby.ts';
 import { switchStatus } from './switch.ts';
 
@@ -133,6 +133,7 @@ const restoreInPlace = object(
     operation: Type.Optional(
       text('Name of the EtcdOperation. Absent if spec.recovery.quorumLoss asks for this.', { maxLength: 63 }),
     ),
+    operationUID,
     needsAuth: Type.Optional(flag('The cluster has delegations or tenants, so the data must have authentication.')),
     bootstrap,
   },

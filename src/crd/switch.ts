@@ -1,11 +1,12 @@
 // `status.switch`: what the operator notes about the EtcdOperation Switch, each fact before its event.
 import { Type, type Static } from '@sinclair/typebox';
-import { integer, list, object, text, time } from './schema.ts';
+import { integer, list, object, operationUID, text, time } from './schema.ts';
 
 const revision = (description: string) => Type.Optional(integer(description, { format: 'int64' }));
 
 export const switchStatus = object('The last switch from the source of spec.standby to this cluster.', {
   operation: text('Name of the EtcdOperation.', { maxLength: 63 }),
+  operationUID,
   askedTime: time('When the EtcdOperation was created.'),
   startTime: time('When the operator began to stop the writes of the source.'),
   pods: Type.Optional(

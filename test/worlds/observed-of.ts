@@ -71,7 +71,7 @@ function withReplacement(w: World, o: Observed): Observed {
   return {
     ...o,
     members,
-    ...(isAsked ? { restoreAsked: { operation: 'back', restore: fromSnapshot } } : {}),
+    ...(isAsked ? { restoreAsked: { operation: 'back', createdAt: now, restore: fromSnapshot } } : {}),
     ...(successor === undefined ? {} : { successor: successorOf(o, successor) }),
   };
 }

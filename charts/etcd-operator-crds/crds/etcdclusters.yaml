@@ -2229,6 +2229,10 @@ spec:
                       type: string
                       maxLength: 63
                       description: Name of the EtcdOperation. Absent if spec.recovery.quorumLoss asks for this.
+                    operationUID:
+                      type: string
+                      maxLength: 64
+                      description: "UID of that EtcdOperation: a later one can have the same name. Absent if an older operator has written this."
                     needsAuth:
                       type: boolean
                       description: The cluster has delegations or tenants, so the data must have authentication.
@@ -2394,6 +2398,10 @@ spec:
                       type: string
                       maxLength: 63
                       description: Name of the EtcdOperation.
+                    operationUID:
+                      type: string
+                      maxLength: 64
+                      description: "UID of that EtcdOperation: a later one can have the same name. Absent if an older operator has written this."
                     askedTime:
                       type: string
                       format: date-time
@@ -2599,6 +2607,10 @@ spec:
                         type: string
                         maxLength: 63
                         description: Name of the EtcdOperation that asked for this. Absent if spec.recovery.quorumLoss did.
+                      operationUID:
+                        type: string
+                        maxLength: 64
+                        description: "UID of that EtcdOperation: a later one can have the same name. Absent if an older operator has written this."
                       time:
                         type: string
                         format: date-time

@@ -2,6 +2,7 @@
 // function below. The work itself is a rule of the cluster, which sees that the operation exists. Pure.
 import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
 import type { OperationType } from '../../crd/etcdoperation.ts';
+import { identityOf, isOwnRestore } from '../../crd/operation-note.ts';
 import { cameBack } from '../../crd/origin.ts';
 import { isStandby } from '../../crd/phases.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
@@ -18,6 +19,7 @@ import { inProgress, refused, waiting, withPlan, type OperationProgress } from '
 import { recoverQuorumProgress } from './recovery.ts';
 import {
   hasBegun,
+  ownRecovery,
   replacedData,
   whyAuthStays,
   whyNoMember,
@@ -234,13 +236,11 @@ function countPods({ operation, pods }: ObservedOperation, members: Members) {
 // Restore. The rule `restore-in-place` does the work. The operation names the etcd cluster that it replaces, so it never does this twice.
 
 function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  const { metadata, spec } = o.operation;
-  const { recoveries = [] } = cluster.status ?? {};
-  const done = recoveries.find((each) => each.clusterID === spec.clusterID && each.operation === metadata?.name);
+  const done = ownRecovery(o, cluster);
   if (done === undefined)
-    return whyNoRestore(o, cluster) ?? behindOtherRestore(cluster, metadata?.name) ?? restorePrepared(o, cluster);
+    return whyNoRestore(o, cluster) ?? behindOtherRestore(o, cluster) ?? restorePrepared(o, cluster);
   return (
-    replacedData(cluster, dataRestoredBy(spec.restore, done, cluster.status), done) ??
+    replacedData(cluster, dataRestoredBy(o.operation.spec.restore, done, cluster.status), done) ??
     withPlan(cluster, 'ReplacingData', 'The data of the snapshot replaces the old data.')
   );
 }
@@ -253,11 +253,16 @@ const whyNoRestore = (o: ObservedOperation, cluster: EtcdCluster): OperationProg
     : whyNoMoment(o, cluster));
 
 /** The status of the cluster is then about another operation. When that one is complete, this one names an old cluster ID, and is refused. */
-function behindOtherRestore({ status }: EtcdCluster, name = ''): OperationProgress | undefined {
-  const other = status?.restore?.operation ?? name;
-  if (other === name) return undefined;
-  const message = `EtcdOperation ${other} restores its snapshot now, and this operation then changes nothing. To use this operation instead, delete ${other}.`;
-  return { kind: 'inProgress', reason: 'RestoringSnapshot', message };
+function behindOtherRestore({ operation }: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
+  const note = status?.restore;
+  const asking = { ...identityOf(operation), restore: operation.spec.restore };
+  if (note?.operation === undefined || isOwnRestore(note, asking)) return undefined;
+  const other = note.operation;
+  const message =
+    other === asking.operation
+      ? 'This restore has not begun yet: the operator first discards what a deleted operation with the same name has prepared.'
+      : `EtcdOperation ${other} restores its snapshot now, and this operation then changes nothing. To use this operation instead, delete ${other}.`;
+  return inProgress('RestoringSnapshot', message);
 }
 
 /** Without the other troubles of the cluster: they are often why somebody restores a snapshot. */

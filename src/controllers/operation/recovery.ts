@@ -6,12 +6,10 @@ import { listedShortly } from '../../values/sentence.ts';
 import { milliseconds } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, refused, withPlan, type OperationProgress } from './progress.ts';
-import { replacedData, whyOtherCluster } from './refusals.ts';
+import { ownRecovery, replacedData, whyOtherCluster } from './refusals.ts';
 
 export function recoverQuorumProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  const { metadata, spec } = o.operation;
-  const { recoveries = [] } = cluster.status ?? {};
-  const done = recoveries.find((each) => each.clusterID === spec.clusterID && each.operation === metadata?.name);
+  const done = ownRecovery(o, cluster);
   if (done === undefined) return whyOtherCluster(o, cluster) ?? beforeRecovery(o, cluster);
   const { survivor = 'an old member', lastIndex } = done;
   const index = lastIndex === undefined ? '' : ` up to log index ${String(lastIndex)}`;

@@ -1,5 +1,6 @@
 // Why a task on running members cannot begin. It waits where that can help, and is refused for good otherwise. Pure.
 import type { BootstrapStatus, EtcdCluster, RecoveryStatus } from '../../crd/etcdcluster.ts';
+import { identityOf, isOwnRecovery } from '../../crd/operation-note.ts';
 import { needsAuthInData } from '../../crd/tenants.ts';
 import { quorum } from '../../etcd/quorum.ts';
 import { withJumpWarning } from '../../etcd/restore.ts';
@@ -14,14 +15,25 @@ export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): 
   const { clusterID, recoveries = [] } = status ?? {};
   const { clusterID: wanted = '' } = o.operation.spec;
   if (clusterID === wanted) return undefined;
-  if (recoveries.some((each) => each.clusterID === wanted))
-    return refused('OtherCluster', `another operation has already replaced the etcd cluster ${wanted}`);
+  const replaced = recoveries.find((each) => each.clusterID === wanted);
+  if (replaced !== undefined) return refused('OtherCluster', alreadyReplaced(o, replaced));
   if (hasBegun(o)) return { kind: 'refused', reason: 'OtherCluster', message: createdAgain };
   // A cluster that takes over old PVCs gets their ID.
   return clusterID === undefined
     ? waiting('NotBootstrapped', 'the cluster has no cluster ID yet')
     : refused('OtherCluster', `the cluster ID is ${clusterID}, and spec.clusterID is ${wanted}`);
 }
+
+const alreadyReplaced = ({ operation }: ObservedOperation, { clusterID, operation: by }: RecoveryStatus): string =>
+  by === operation.metadata?.name
+    ? `a deleted operation with the same name has already replaced the etcd cluster ${clusterID}. status.bootstrap of the cluster says which data it has now`
+    : `another operation has already replaced the etcd cluster ${clusterID}`;
+
+/** The note that this very operation has replaced the data. Undefined before that. */
+export const ownRecovery = ({ operation }: ObservedOperation, { status }: EtcdCluster): RecoveryStatus | undefined =>
+  status?.recoveries?.find(
+    (each) => each.clusterID === operation.spec.clusterID && isOwnRecovery(each, identityOf(operation)),
+  );
 
 export const whyAuthStays = ({ operation }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
   operation.spec.restore?.auth === 'TurnOff' && needsAuthInData(cluster)

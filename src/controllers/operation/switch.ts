@@ -1,18 +1,19 @@
 // The progress of a Switch. The rule `switch` does the work, and notes each stage in `status.switch` of the cluster. Pure.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import { identityOf, isOwnSwitch, type OperationIdentity } from '../../crd/operation-note.ts';
 import type { SwitchStatus } from '../../crd/switch.ts';
 import { lateWrites, switchBeginsWithinMs } from '../../crd/switching.ts';
-import { milliseconds } from '../../values/time.ts';
+import { isMadeSince, milliseconds } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, refused, withPlan, type OperationProgress } from './progress.ts';
 import { whyOtherCluster } from './refusals.ts';
 
 export function switchProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
-  const { name, creationTimestamp = '' } = o.operation.metadata ?? {};
+  const asking = identityOf(o.operation);
   const note = cluster.status?.switch;
-  if (note !== undefined && note.operation === name && milliseconds(note.askedTime) === milliseconds(creationTimestamp))
+  if (note !== undefined && isOwnSwitch(note, asking))
     return note.cause === undefined ? forward(cluster, note) : back(cluster, note, note.cause);
-  return whyOtherCluster(o, cluster) ?? whyNever(cluster, milliseconds(creationTimestamp)) ?? notBegun(o, cluster);
+  return whyOtherCluster(o, cluster) ?? whyNever(cluster, asking) ?? notBegun(o, cluster);
 }
 
 function forward(cluster: EtcdCluster, note: SwitchStatus): OperationProgress {
@@ -28,13 +29,16 @@ function back(cluster: EtcdCluster, { completionTime }: SwitchStatus, cause: str
   return { kind: 'refused', reason: 'TakenBack', message };
 }
 
-function whyNever({ metadata, status }: EtcdCluster, createdAt: number): OperationProgress | undefined {
+function whyNever({ metadata, status }: EtcdCluster, asking: OperationIdentity): OperationProgress | undefined {
   const other = status?.switch;
   if (metadata?.deletionTimestamp !== undefined) return refused('ClusterDeleting', 'the cluster is being deleted');
   if (other === undefined) return undefined;
-  return other.cause === undefined || milliseconds(other.askedTime) >= createdAt
-    ? refused('OtherSwitch', `EtcdOperation ${other.operation} came first. status.switch of the cluster has its result`)
-    : undefined;
+  const isNamesake = other.operation === asking.operation;
+  // The operator takes back the switch of a deleted operation, unless the takeover has begun.
+  const isTakenBack = other.cause !== undefined || (isNamesake && other.revision === undefined);
+  if (isTakenBack && isMadeSince(asking.createdAt, milliseconds(other.askedTime))) return undefined;
+  const first = isNamesake ? 'a deleted operation with the same name' : `EtcdOperation ${other.operation}`;
+  return refused('OtherSwitch', `${first} came first. status.switch of the cluster has its result`);
 }
 
 /** Longer than the rule waits. So the rule never begins an operation that is refused in the same moment. */

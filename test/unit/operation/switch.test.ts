@@ -33,13 +33,23 @@ test.each<[string, Partial<EtcdClusterStatus>, string, number?]>([
     'inProgress WaitingToSwitch',
   ],
   ['as old as one that failed', { ...ready, switch: { ...failed, operation: 'twin' } }, 'refused OtherSwitch'],
+  [
+    'with the name of a deleted one whose fence is about to end',
+    { ...behind, switch: { ...begun, askedTime: earlier } },
+    'inProgress WaitingToSwitch',
+  ],
+  [
+    'with the name and the age of a deleted one that has taken over',
+    { switch: { ...over, operationUID: 'deleted', completionTime: time } },
+    'refused OtherSwitch',
+  ],
   ['after a takeover', { switch: { ...over, askedTime: earlier } }, 'refused OtherSwitch'],
 ])('a Switch %s', (_, status, says, ...[seconds]) => {
   const plan = planOperation({
     now: Date.parse(time) + (seconds ?? 0) * 1000,
     pods: {},
     operation: {
-      metadata: { namespace: 'prod', name: 'now', creationTimestamp: time },
+      metadata: { namespace: 'prod', name: 'now', uid: 'u', creationTimestamp: time },
       spec: restartSpec({ type: 'Switch', clusterID: 'cafe' }),
       ...(seconds === undefined ? {} : { status: { observedGeneration: 1, startTime: rfc3339(Date.parse(time)) } }),
     },

@@ -53,8 +53,8 @@ export function continueWithData(o: Observed, clusterID: string, decision: Decis
     survivors: survivors.map(({ name }) => name),
     startTime: time,
   };
-  const { operation, givenUp } = decision;
-  const recovery = withoutUndefined({ clusterID, operation, time, givenUp: givenUp && [...givenUp] });
+  const { operation, operationUID, givenUp } = decision;
+  const recovery = withoutUndefined({ clusterID, operation, operationUID, time, givenUp: givenUp && [...givenUp] });
   const why = restore === undefined ? 'Quorum is lost.' : 'Only the members have the newest writes.';
   return act('RecoveringQuorum', `${why} The cluster continues with the data of ${namesOf(survivors)}.`, [
     { kind: 'ReplaceData', bootstrap, recovery },

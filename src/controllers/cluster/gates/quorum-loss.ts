@@ -1,6 +1,7 @@
 // After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
 import type { EtcdOperationSpec } from '../../../crd/etcdoperation.ts';
 import { apiVersion, etcdOperations } from '../../../crd/kinds.ts';
+import { noteFor, type OperationNote } from '../../../crd/operation-note.ts';
 import {
   isLaterOutage,
   overlooked,
@@ -21,17 +22,14 @@ import { isDoubted } from '../observed/latch.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Task } from '../observed/operation.ts';
 
-export interface Decision extends RecoveryAsked {
-  /** Name of the EtcdOperation. Absent: the spec decides. */
-  readonly operation?: string;
-}
+export type Decision = RecoveryAsked & OperationNote;
 
 /** A person decides with an EtcdOperation: the last one that can begin. The spec decides only where all other members are lost for good. */
 export function decisionOf(o: Observed): Decision | undefined {
   const task = acceptedTasks(o, 'RecoverQuorum').findLast((each) => canBegin(o, each));
   if (task === undefined) return isDue(o) ? {} : undefined;
   const { survivor, givenUp } = task.spec;
-  return { operation: task.operation, survivor, givenUp };
+  return { ...noteFor(task), survivor, givenUp };
 }
 
 function canBegin(o: Observed, { spec, acceptedAt = o.now }: Task): boolean {

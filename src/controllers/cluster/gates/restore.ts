@@ -154,7 +154,7 @@ function termsOf({ cluster, restoreAsked }: Observed): { readonly orLess?: true;
   const { restore } = cluster.status ?? {};
   if (restore === undefined) return {};
   if (restore.operation === undefined) return { orLess: true };
-  return restoreAsked?.createdAt === undefined ? {} : { askedTime: rfc3339(restoreAsked.createdAt) };
+  return restoreAsked === undefined ? {} : { askedTime: rfc3339(restoreAsked.createdAt) };
 }
 
 export const waitForData = (purpose: Purpose, message: string): Held =>

@@ -9,6 +9,8 @@ import { hasNoOwner, notesOfOthers } from './metadata.ts';
 
 export interface ClaimFacts {
   readonly uid: string;
+  /** Milliseconds since the epoch. Only of a PVC that gets, or has got, restored data. */
+  readonly createdAt?: number;
   readonly phase: string;
   readonly deleting: boolean;
   readonly volumeName?: string;
@@ -51,6 +53,7 @@ export function claimFacts(claim: Claim, volume: VolumeFound | undefined): Claim
   const volumeName = claim.spec?.volumeName;
   return {
     uid: claim.metadata?.uid ?? '',
+    ...restoreFacts(claim),
     phase: claim.status?.phase ?? 'Pending',
     deleting: claim.metadata?.deletionTimestamp !== undefined,
     ...(volumeName === undefined ? {} : { volumeName }),
@@ -59,6 +62,9 @@ export function claimFacts(claim: Claim, volume: VolumeFound | undefined): Claim
     ...notesOfOthers(claim),
   };
 }
+
+const restoreFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
+  latchOf(claim).restored === undefined ? {} : { createdAt: milliseconds(claim.metadata?.creationTimestamp ?? '') };
 
 const sizeFacts = (
   claim: Claim,

@@ -1,19 +1,13 @@
 // What open EtcdOperations ask of the cluster. Pure.
 import type { CheckStatus } from '../../../crd/check.ts';
 import type { EtcdOperation, EtcdOperationSpec } from '../../../crd/etcdoperation.ts';
+import { identityOf, type OperationIdentity } from '../../../crd/operation-note.ts';
 import { cameBack } from '../../../crd/origin.ts';
-import { milliseconds } from '../../../values/time.ts';
 
 /** An open EtcdOperation: it is not over, is not being deleted, and did not come back from a backup. */
-export interface Task {
-  /** Name of the EtcdOperation. */
-  readonly operation: string;
-  /** Milliseconds since the epoch. */
-  readonly createdAt: number;
+export interface Task extends OperationIdentity {
   /** The controller of operations has accepted the task. Only then, rules work on it. */
   readonly accepted?: true;
-  /** When that was, by the clock of the operator. */
-  readonly acceptedAt?: number;
   readonly spec: EtcdOperationSpec;
   /** Only for CheckPerformance. */
   readonly check?: Pick<CheckStatus, 'writingTime' | 'verdict'> & { readonly uid: string };
@@ -24,16 +18,18 @@ export const openTasks = (operations: readonly EtcdOperation[]): readonly Task[]
   operations
     .filter(({ metadata, status }) => metadata?.deletionTimestamp === undefined && status?.completionTime === undefined)
     .filter((operation) => !cameBack(operation))
-    .map(({ metadata, spec, status }) => ({
-      operation: metadata?.name ?? '',
-      createdAt: milliseconds(metadata?.creationTimestamp ?? ''),
-      ...(status?.startTime === undefined
-        ? {}
-        : { accepted: true as const, acceptedAt: milliseconds(status.startTime) }),
-      spec,
-      ...(spec.type === 'CheckPerformance' ? checkOf(metadata, status) : {}),
-    }))
+    .map(taskOf)
     .toSorted((a, b) => a.createdAt - b.createdAt || a.operation.localeCompare(b.operation));
+
+function taskOf(operation: EtcdOperation): Task {
+  const { metadata, spec, status } = operation;
+  return {
+    ...identityOf(operation),
+    ...(status?.startTime === undefined ? {} : { accepted: true }),
+    spec,
+    ...(spec.type === 'CheckPerformance' ? checkOf(metadata, status) : {}),
+  };
+}
 
 const checkOf = (metadata: EtcdOperation['metadata'], status: EtcdOperation['status']): Pick<Task, 'check'> => ({
   check: { uid: metadata?.uid ?? '', ...status?.check },

@@ -7,6 +7,7 @@ import type { EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
 import { annotations } from '../../../crd/labels.ts';
+import type { OperationIdentity } from '../../../crd/operation-note.ts';
 import { isJustBack, isNotedAsSought, isSought, isUnseen } from '../../../crd/origin.ts';
 import type { Restore } from '../../../crd/restore.ts';
 import { condition, type Pod } from '../../../kube/objects.ts';
@@ -48,12 +49,8 @@ export interface Awaited {
 }
 
 /** The restore in place that an EtcdOperation asks for. */
-export interface RestoreAsked {
-  /** Name of the EtcdOperation. */
-  readonly operation: string;
+export interface RestoreAsked extends OperationIdentity {
   readonly restore: Restore;
-  /** Of the EtcdOperation, in milliseconds since the epoch. */
-  readonly createdAt?: number;
 }
 
 /** The oldest open operation for this very etcd cluster. Undefined if there is none. */
@@ -62,7 +59,7 @@ export function restoreAsked(tasks: readonly Task[], clusterID: string | undefin
   const { restore } = first?.spec ?? {};
   return first === undefined || restore === undefined
     ? undefined
-    : { operation: first.operation, restore, createdAt: first.createdAt };
+    : { operation: first.operation, uid: first.uid, restore, createdAt: first.createdAt };
 }
 
 export type Source = Pick<RestoreSource, 'location' | 'awaited' | 'unclear'> & {

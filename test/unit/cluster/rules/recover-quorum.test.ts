@@ -309,7 +309,10 @@ describe('the last snapshot', () => {
   });
 
   test('gives way to an EtcdOperation, which names another one', () => {
-    const asked: Modifier = (o) => ({ ...o, restoreAsked: { operation: 'back', restore: fromSnapshot } });
+    const asked: Modifier = (o) => ({
+      ...o,
+      restoreAsked: { operation: 'back', createdAt: o.now, restore: fromSnapshot },
+    });
     expect(begun(asked)).toEqual(expect.objectContaining({ steps: [{ kind: 'RecordRestore' }] }));
   });
 });

@@ -60,6 +60,9 @@ describe('while the source is fenced', () => {
   const reasons: Readonly<Record<string, Modifier>> = {
     '10 s have passed': after(10),
     'the operation is deleted': (o) => ({ ...o, tasks: [] }),
+    'the operation is applied again in the second of its creation': withStatus({
+      switch: { ...note, operationUID: 'deleted' },
+    }),
     'the cluster is paused': withSpec({ paused: true }),
     'the size is 0': withSpec({ size: 0 }),
     'the cluster is deleted': deleted,

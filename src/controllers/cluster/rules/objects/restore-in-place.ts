@@ -2,6 +2,7 @@
 // Then they end, and only then the restored member starts. Their PVCs stay, and only a person deletes them.
 // Why in this order: docs/decisions/0023-restores.md
 import type { RestoreStatus } from '../../../../crd/etcdcluster.ts';
+import { isOwnRestore, noteFor } from '../../../../crd/operation-note.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
 import type { Restore } from '../../../../crd/restore.ts';
 import { needsAuthInData } from '../../../../crd/tenants.ts';
@@ -61,15 +62,14 @@ const isReplacing = (o: Observed): boolean =>
   (o.cluster.status?.recoveries ?? []).length > 0 && latchedClusterID(o) === undefined;
 
 function begin(o: Observed): Verdict | undefined {
-  const asked = askedFor(o);
-  if (asked === undefined || isHibernated(o) || o.cluster.spec.storage.medium === 'Memory') return undefined;
-  const { restore, operation } = asked;
-  const by = operation === undefined ? {} : { operation };
+  const restore = askedFor(o);
+  if (restore === undefined || isHibernated(o) || o.cluster.spec.storage.medium === 'Memory') return undefined;
+  const by = noteFor(o.restoreAsked);
   const bootstrap = { token: o.freshToken, ...restoredMemberOf(o, restore), members: [...freshNames(o, 1)] };
   const message =
-    operation === undefined
+    by.operation === undefined
       ? 'No member has data. The operator restores the last snapshot, as recovery.quorumLoss says.'
-      : `EtcdOperation ${operation} asks for a restore. The members serve until the new data is complete.`;
+      : `EtcdOperation ${by.operation} asks for a restore. The members serve until the new data is complete.`;
   return act('RestoringSnapshot', message, [{ kind: 'RecordRestore', restore: { ...by, ...authOf(o), bootstrap } }]);
 }
 
@@ -84,14 +84,14 @@ function restoredMemberOf(o: Observed, restore?: Restore): Choice {
 }
 
 /** An EtcdOperation goes before the spec. */
-function askedFor(o: Observed): { readonly operation?: string; readonly restore: Restore } | undefined {
-  const restore = isSnapshotDue(o) ? lastSnapshot(o) : undefined;
-  return o.restoreAsked ?? (restore && { restore });
-}
+const askedFor = (o: Observed): Restore | undefined =>
+  o.restoreAsked?.restore ?? (isSnapshotDue(o) ? lastSnapshot(o) : undefined);
 
 /** Still. The operator does not need to find the snapshot again. */
-const isAsked = (o: Observed, { operation }: RestoreStatus): boolean =>
-  operation === o.restoreAsked?.operation && (operation !== undefined || isSnapshotDue(o));
+const isAsked = (o: Observed, note: RestoreStatus): boolean =>
+  o.restoreAsked === undefined
+    ? note.operation === undefined && isSnapshotDue(o)
+    : isOwnRestore(note, o.restoreAsked, o.successor?.claim?.createdAt);
 
 function proceed(o: Observed, clusterID: string, restore: RestoreStatus): Verdict | undefined {
   const why = whyCancelled(o, restore);
@@ -132,10 +132,9 @@ const stillWriting =
   'The history can be restored, but the members still accept writes. So the operator takes the newest moment from their volumes.';
 
 /** The old members end, and the new one gets the data of the one that has most: as after a loss of quorum. */
-function withLastWrites(o: Observed, clusterID: string, { operation, bootstrap }: RestoreStatus): Verdict {
+function withLastWrites(o: Observed, clusterID: string, { bootstrap }: RestoreStatus): Verdict {
   if (!possiblyAcceptsWrites(o)) return cancel(o, 'The members no longer accept writes, so the restore begins again.');
-  const decision = operation === undefined ? {} : { operation };
-  return discard(o, stillWriting) ?? continueWithData(o, clusterID, decision, bootstrap.restore);
+  return discard(o, stillWriting) ?? continueWithData(o, clusterID, noteFor(o.restoreAsked), bootstrap.restore);
 }
 
 function whyCancelled(o: Observed, restore: RestoreStatus): string | undefined {
@@ -184,8 +183,7 @@ const cancel = (o: Observed, message: string): Verdict =>
 function replaceData(o: Observed, clusterID: string, restore: RestoreStatus, successor: Member): Verdict {
   const time = rfc3339(o.now);
   const bootstrap = { ...restore.bootstrap, ...restoredIn(successor.latch), startTime: time };
-  const { operation } = restore;
-  const recovery = { clusterID, time, ...(operation === undefined ? {} : { operation }) };
+  const recovery = { clusterID, time, ...noteFor(o.restoreAsked) };
   const { warning = 'The data of the snapshot is complete. The operator now stops the old members.' } =
     bootstrap.reached ?? {};
   return act('ReplacingData', warning, [{ kind: 'ReplaceData', bootstrap, recovery }]);

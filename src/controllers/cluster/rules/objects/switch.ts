@@ -3,6 +3,7 @@
 // Why in this order: docs/decisions/0035-the-switch.md
 import type { SwitchState } from '../../../../agent/standby/feed-task.ts';
 import { switchFinalizer } from '../../../../crd/labels.ts';
+import { isOwnSwitch, noteFor } from '../../../../crd/operation-note.ts';
 import type { StandbyPhase } from '../../../../crd/phases.ts';
 import type { SwitchStatus } from '../../../../crd/switch.ts';
 import { switchBeginsWithinMs } from '../../../../crd/switching.ts';
@@ -52,6 +53,7 @@ function begin(o: Observed): Verdict | undefined {
   if (present !== finalizersOf(o).includes(switchFinalizer)) return setFinalizer(o, present);
   if (!present) return undefined;
   const note: SwitchStatus = {
+    ...noteFor(task),
     operation: task.operation,
     askedTime: rfc3339(task.createdAt),
     startTime: rfc3339(o.now),
@@ -106,12 +108,10 @@ function whyFailed(o: Observed, state: SwitchState | undefined): string | undefi
     : undefined;
 }
 
-function whyUnwanted(o: Observed, { operation, askedTime }: SwitchStatus): string | undefined {
-  const isAsked = acceptedTasks(o, 'Switch').some(
-    (task) => task.operation === operation && task.createdAt === milliseconds(askedTime),
-  );
+function whyUnwanted(o: Observed, note: SwitchStatus): string | undefined {
+  const isAsked = acceptedTasks(o, 'Switch').some((task) => isOwnSwitch(note, task));
   const [obstacle] = [...interruptions(o), ...serviceObstacles(o), ...unpausedSource(o), ...unreadyMembers(o)];
-  return isAsked ? obstacle?.message : `EtcdOperation ${operation} was deleted.`;
+  return isAsked ? obstacle?.message : `EtcdOperation ${note.operation} was deleted.`;
 }
 
 function whyLate(o: Observed, note: SwitchStatus, state: SwitchState | undefined): string | undefined {
