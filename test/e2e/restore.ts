@@ -3,12 +3,13 @@
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { checkMembers } from '../support/e2e/check.ts';
 import { revisionsOf } from '../support/e2e/etcd.ts';
-import { applyCluster, getCluster, planned, settled } from '../support/e2e/etcdcluster.ts';
+import { applyCluster, getCluster, planned, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { promise } from '../support/e2e/failures.ts';
+import { etcdOperations } from '../support/e2e/kinds.ts';
 import { makeNamespace, removeNamespace } from '../support/e2e/namespace.ts';
 import { createKeys, createSecret, startS3 } from '../support/e2e/s3.ts';
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
-import { createClaim, hasWrites, replaced, savedUnder } from '../support/e2e/snapshots.ts';
+import { askForRestore, createClaim, hasWrites, replaced, savedUnder } from '../support/e2e/snapshots.ts';
 import { servedThroughout, underWriter } from '../support/e2e/under-writer.ts';
 import { v34, v35, v37 } from '../support/e2e/walks.ts';
 import type { Write } from '../support/e2e/writer.ts';
@@ -93,13 +94,24 @@ export const restoreInPlace: Scenario = {
     const { names, writer } = await underWriter(trial, 'etcd', { size: 3 });
     await createClaim(trial);
     const written = await savedUnder(writer, trial);
+    await savedUnder(writer, trial, 'mistaken');
     await writer.verify(3);
     const before = (await getCluster(trial, 'etcd')).status?.clusterID ?? '';
     promise((await replaced(trial, 'wrong', 'cafe')) === 'Refused', 'an operation for another cluster was not refused');
+
+    // The operation names the wrong snapshot, and is applied again at once.
+    await askForRestore(trial, 'back', before, 'mistaken');
+    await untilCluster(trial, 'etcd', 'to begin the restore', ({ status }) =>
+      status?.restore === undefined ? { seen: 'no status.restore' } : { is: true },
+    );
+    await trial.api.delete(etcdOperations, { namespace: trial.namespace, name: 'back' });
     promise((await replaced(trial, 'back', before)) === 'Succeeded', 'the data was not replaced');
 
     const { status } = await settled(trial, 'etcd');
     promise(status?.clusterID !== before, 'the etcd cluster is still the old one');
+    const { restoredSnapshot = '' } = status?.bootstrap ?? {};
+    promise(restoredSnapshot.includes('/first_'), `the cluster has the data of ${restoredSnapshot}`);
+    promise(status?.highestRaftIndex !== undefined, 'the raft index has started from the beginning');
     await hasAll(trial, 'etcd', written, names);
   },
 };

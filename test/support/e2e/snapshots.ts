@@ -46,15 +46,23 @@ export async function savedUnder(writer: Writer, trial: Trial, name = 'first', w
   return written;
 }
 
+export async function askForRestore(
+  trial: Trial,
+  name: string,
+  clusterID: string,
+  snapshotName: string,
+): Promise<void> {
+  const object: object = {
+    metadata: { name, namespace: trial.namespace },
+    spec: { clusterName: 'etcd', type: 'Restore', clusterID, restore: { source: 'Snapshot', snapshotName } },
+  };
+  await trial.api.create(etcdOperations, object);
+}
+
 /** The result of an operation that brings back the snapshot `first`. */
 export async function replaced(trial: Trial, name: string, clusterID: string): Promise<string> {
   const { api, namespace } = trial;
-  const restore = { source: 'Snapshot', snapshotName: 'first' };
-  const object: object = {
-    metadata: { name, namespace },
-    spec: { clusterName: 'etcd', type: 'Restore', clusterID, restore },
-  };
-  await api.create(etcdOperations, object);
+  await askForRestore(trial, name, clusterID, 'first');
   return until(`the operation ${name} to end`, async () => {
     const { status } = await api.get(etcdOperations, { namespace, name });
     if (status?.result === undefined) return { seen: status?.message ?? 'no status yet' };
