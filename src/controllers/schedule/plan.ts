@@ -7,7 +7,7 @@ import { isSchedule, isTimeZone } from '../../crd/windows.ts';
 import type { KubeError } from '../../errors.ts';
 import { lastUntil, nextAfter } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
-import { isZoneOfMachine, milliseconds } from '../../values/time.ts';
+import { isMadeSince, isZoneOfMachine, milliseconds } from '../../values/time.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { snapshotName } from './snapshot-of.ts';
 import { active, isRejected, lastEnded, newestGood, toCorrect, toDelete, troubleOf } from './snapshots.ts';
@@ -104,11 +104,21 @@ function dueRun(o: ObservedSchedule): number | undefined {
 function firstRun(o: ObservedSchedule): number | undefined {
   const { spec, status } = o.schedule;
   if (!spec.immediate) return undefined;
-  if (status?.lastScheduleTime === undefined) return createdAt(o);
+  if (status?.lastScheduleTime === undefined) return firstFreeRun(o, createdAt(o));
   const restoredAt = milliseconds(o.cluster?.status?.bootstrap?.startTime ?? '');
   const isNew = restoredAt > milliseconds(status.lastScheduleTime) && newestGood(o).good === undefined;
   return isNew ? restoredAt : undefined;
 }
+
+/** A name has only the minute. So a deleted schedule with the same name can have used it, for a snapshot with another spec. */
+function firstFreeRun(o: ObservedSchedule, due: number): number {
+  const isOlder = ({ metadata }: EtcdSnapshot): boolean =>
+    isMadeSince(createdAt(o), milliseconds(metadata?.creationTimestamp ?? ''));
+  const isTaken = o.snapshots.some((snapshot) => isOfRun(o, snapshot, due) && isOlder(snapshot));
+  return isTaken ? firstFreeRun(o, due - (due % minuteMs) + minuteMs) : due;
+}
+
+const minuteMs = 60_000;
 
 const createdAt = ({ schedule: { metadata } }: ObservedSchedule): number =>
   milliseconds(metadata?.creationTimestamp ?? '');

@@ -69,6 +69,19 @@ test.each<[string, (ground: ScheduleGround, restore: Restore) => Promise<unknown
   expect(await ground.names()).toEqual([needed, 'nightly-20260104-0200']);
 });
 
+test('a schedule that is applied again within a minute gets an immediate snapshot of its own', async () => {
+  const { ground, schedules } = await begun({ immediate: true });
+  await schedules.pass();
+  const [first = ''] = await ground.names();
+  const done = { metadata: {}, status: complete };
+  await ground.others.patch(etcdSnapshots, { ...at, name: first }, done, 'status');
+  ground.others.remove(etcdSnapshotSchedules, at);
+  ground.now += 5_000;
+  await ground.others.create(etcdSnapshotSchedules, { metadata: at, spec: scheduleSpec({ immediate: true }) });
+  for (let pass = 0; pass < 3; pass += 1) await schedules.pass();
+  expect(await ground.names()).toEqual([first, expect.any(String)]);
+});
+
 test('before the first run, the status says that no destination exists, until the cluster has one', async () => {
   const { ground, schedules } = await begun();
   const message = async () => {
