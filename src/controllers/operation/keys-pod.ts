@@ -108,6 +108,8 @@ export function keysPods(input: KeysPodInput): PodVariants {
 export const isOfStep = ({ metadata }: Pod, operation: EtcdOperation): boolean =>
   metadata?.annotations?.[annotations.podHash] === stepOf(operation);
 
+export const isWriter = ({ metadata }: Pod): boolean => metadata?.annotations?.[annotations.podHash] === 'write';
+
 export const decryptionSecretOf = ({ spec }: EtcdOperation): string | undefined =>
   (spec.restoreKeys ?? spec.listChanges)?.decryptionSecret;
 

@@ -8,7 +8,7 @@ import type { Pod } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
 import { isOver } from '../agent-state.ts';
 import { answerOf, endOf, notStarted, withoutAnswer } from './agent.ts';
-import { decryptionSecretOf, isOfStep, keysPods, keysTask, stepOf } from './keys-pod.ts';
+import { decryptionSecretOf, isOfStep, isWriter, keysPods, keysTask, stepOf } from './keys-pod.ts';
 import { changesInWords, outcomeInWords } from './keys-words.ts';
 import { whyNoMoment } from './moment.ts';
 import type { ObservedOperation } from './observed.ts';
@@ -100,7 +100,20 @@ function atWork(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask, pod?
   const earlier = agents.map(({ metadata }) => metadata?.name ?? '');
   const starts = keysPods({ operation, cluster, program, task, earlier });
   const progress = isWriting(o) ? restoring : reading;
-  return pod === undefined ? { ...progress, starts } : (notStarted(o, pod, starts) ?? progress);
+  if (pod === undefined) return behindFormerAgents(o) ?? { ...progress, starts };
+  return notStarted(o, pod, starts) ?? progress;
+}
+
+/** After the end of its grace period, a Pod that still exists is on a dead node. */
+const deadNodeMs = 30_000;
+
+/** Their late writes would count as those of clients, and these keys would keep the values that the deleted operation asked for. */
+function behindFormerAgents({ now, operation, formerAgents = [] }: ObservedOperation): OperationProgress | undefined {
+  const isGivenUp = ({ metadata }: Pod): boolean => now - milliseconds(metadata?.deletionTimestamp ?? '') >= deadNodeMs;
+  const ends = formerAgents.filter((pod) => isWriter(pod) && !isOver(pod, steps) && !isGivenUp(pod));
+  if (operation.spec.type !== 'RestoreKeys' || ends.length === 0) return undefined;
+  const message = 'This operation has not begun yet: the agent of a deleted one with the same name has to end first.';
+  return { ...inProgress('ReadingHistory', message), ends };
 }
 
 /** A pause also stops an agent that writes. A preview needs members, and a list needs only the store. */

@@ -49,9 +49,10 @@ async function readsOfType(
   const { items } = await kube.list(pods, { namespace, labels: { [labels.operation]: name } });
   // An earlier operation can have had the same name.
   const own = items.filter((pod) => pod.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid));
+  const formerAgents = items.filter((pod) => !own.includes(pod));
   const program = await programOf(kube, agents);
   const ofCheck = spec.type === 'CheckPerformance' ? await beforeWrites(kube, operation, own) : {};
-  return { agents: own, ...(program === undefined ? {} : { program }), ...ofCheck };
+  return { agents: own, formerAgents, ...(program === undefined ? {} : { program }), ...ofCheck };
 }
 
 async function beforeWrites(

@@ -18,6 +18,8 @@ export interface ObservedOperation {
   readonly pods: Readonly<Record<string, PodSeen>>;
   /** The Pods of the operation itself. Only for the types that have an agent. */
   readonly agents?: readonly Pod[];
+  /** For the same types: the Pods of a deleted operation with the same name. */
+  readonly formerAgents?: readonly Pod[];
   /** For the same types. Absent if the operator does not know its own image. */
   readonly program?: Program;
   /** For CheckPerformance: the other open operations of the cluster until the agent writes, and the last line of the agent. */

@@ -90,6 +90,26 @@ test('the status has the preview before an agent can write, and no agent follows
   expect([await asked.agents(), asked.errors]).toEqual([[], []]);
 });
 
+test.each(['ends', 'is on a dead node'])(
+  'an operation that is applied again begins only when the writing agent of the deleted one %s',
+  async (how) => {
+    const asked = await restoring({ previewRevision: 70 });
+    const { others } = asked.ground;
+    await asked.pass();
+    await asked.agentIs({ running: {} });
+    const { spec } = await others.get(etcdOperations, at);
+    const [{ metadata: { name = '' } = {} } = {}] = await asked.agents();
+    others.remove(etcdOperations, at);
+    await others.create(etcdOperations, { metadata: at, spec });
+    await asked.pass();
+    expect(await asked.agents()).toEqual([]);
+    if (how === 'ends') others.remove(pods, { ...at, name });
+    else asked.ground.now += 600_000;
+    await asked.pass();
+    expect(await asked.agents()).toHaveLength(1);
+  },
+);
+
 test('a dry run never gets an agent that writes, and warns of a prefix without an end', async () => {
   const asked = await restoring({ prefix: '/shop', dryRun: true, previewRevision: 5, overwrite: true });
   await asked.pass();
