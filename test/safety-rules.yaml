@@ -187,6 +187,9 @@ test/unit/cluster/loop-recovery-waits.test.ts:
   - an operation from the time with a quorum never recovers a cluster
 test/unit/cluster/loop-resize.test.ts:
   - no member restarts for resources that the namespace refuses
+test/unit/cluster/loop-created-again.test.ts:
+  - the data of a deleted EtcdSnapshot is not restored for a later one with its name
+  - the snapshot of another cluster never stands for the one before an upgrade
 test/unit/cluster/loop-same-name.test.ts:
   - a Restore that is applied again under the same name never restores what the deleted one asked for
   - no operation reports the recovery of a deleted one with the same name as its own
@@ -773,6 +776,7 @@ test/contract/history-keys.contract.ts:
   - a restore of keys does not fill the database
   - keys of another EtcdCluster with the same name never come back
 test/unit/operation/keys.test.ts:
+  - no RestoreKeys begins while the agent of a deleted one with its name can still write
   - a dry run never gets an agent that writes
   - a pause stops the agent that writes keys
 test/contract/etcd-takeover.contract.ts:

@@ -141,6 +141,10 @@ type Seen = Awaited<ReturnType<typeof observeCluster>>;
 async function observeToDecide(ports: Ports, key: string): Promise<Seen> {
   try {
     const observation = await observeAgainToAct(ports, key);
+    if (isCreatedAgain(ports.memory.observed(key), observation)) {
+      forget(ports, key);
+      return await observeAgainToAct(ports, key);
+    }
     if (typeof observation === 'object' && 'denied' in observation) ports.memory.observationFailed(key);
     return observation;
   } catch (error) {
@@ -148,6 +152,12 @@ async function observeToDecide(ports: Ports, key: string): Promise<Seen> {
     noteIfForbidden(ports, key, error);
     throw error;
   }
+}
+
+/** The cluster was deleted and created again between two passes. Timers and refusals of the deleted one have gone into this observation. */
+function isCreatedAgain(remembered: Observed | undefined, observation: Seen): boolean {
+  const { last } = lastOf(observation);
+  return remembered !== undefined && last !== undefined && clusterName(remembered).uid !== clusterName(last).uid;
 }
 
 /**

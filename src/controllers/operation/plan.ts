@@ -143,7 +143,7 @@ function defragmentProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
 const isDefragmented = (
   { operation: { metadata } }: ObservedOperation,
   { healthy, defragmentedTime = '' }: MemberStatus,
-): boolean => healthy && milliseconds(defragmentedTime) >= milliseconds(metadata?.creationTimestamp ?? '');
+): boolean => healthy && isMadeSince(milliseconds(defragmentedTime), milliseconds(metadata?.creationTimestamp ?? ''));
 
 /** With `compact`, the operation is the whole cure of a full database. */
 const awaitsWrites = ({ operation: { spec } }: ObservedOperation, { status }: EtcdCluster): boolean =>

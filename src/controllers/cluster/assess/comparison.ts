@@ -20,7 +20,7 @@ import {
   voterCount,
   voters,
 } from './members.ts';
-import { acceptedTasks } from './wanted.ts';
+import { tasksOfEarlierSeconds } from './wanted.ts';
 
 /**
  * The check at boot runs before a member serves. Members that start together wait 7 s for each other member, and compare nothing. So a member
@@ -77,12 +77,9 @@ function hasFoundDifference(o: Observed): boolean {
 
 /** Why the operator compares the data of the voters now. Each new reason needs a new comparison. */
 export function reasonsToCompare(o: Observed): readonly string[] {
-  const asked = acceptedTasks(o, 'CheckIntegrity').filter(({ createdAt }) => o.now >= createdAt + secondMs);
-  return [...doubts(o), ...asked.map(({ operation }) => `EtcdOperation ${operation}`)];
+  const asked = tasksOfEarlierSeconds(o, 'CheckIntegrity');
+  return [...doubts(o), ...asked.map(({ operation, uid }) => `EtcdOperation ${uid ?? operation}`)];
 }
-
-/** Kubernetes and the status have whole seconds. So the time of the comparison is later than that of the EtcdOperation. */
-const secondMs = 1_000;
 
 /** etcd does not start on the data of this member, and the operator has noted that. */
 export const isStoppedByCheck = (m: Member): boolean => m.latch.data === 'Differs' && isInconsistent(m);

@@ -77,3 +77,10 @@ export const closedNow = ({ cluster: { spec }, now, restart }: Seen): Closed | u
 /** Tasks of this type, from the moment that the controller of operations has accepted them. */
 export const acceptedTasks = ({ tasks = [] }: Pick<Observed, 'tasks'>, type: OperationType): readonly Task[] =>
   tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);
+
+/**
+ * For tasks whose work is noted only by its time. Kubernetes and the notes have whole seconds, and the clock of the API server can be ahead. So
+ * the work waits for the next second: a note of the same second is possibly that of a deleted operation.
+ */
+export const tasksOfEarlierSeconds = (o: Pick<Observed, 'tasks' | 'now'>, type: OperationType): readonly Task[] =>
+  acceptedTasks(o, type).filter(({ createdAt }) => o.now >= createdAt + 1_000);

@@ -8,7 +8,7 @@ import { withJumpWarning } from '../../../etcd/restore.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { retrying, withFullStop } from '../../../values/sentence.ts';
-import { milliseconds, rfc3339, togetherMs } from '../../../values/time.ts';
+import { isMadeSince, milliseconds, rfc3339, togetherMs } from '../../../values/time.ts';
 import { isCorrected, isLate, troubleOfWait } from '../../agent-state.ts';
 import { editAdvice } from '../../../crd/same-store.ts';
 import { clusterName, latchedClusterID } from '../assess/identity.ts';
@@ -73,6 +73,12 @@ export const restoreData = (o: Observed, purpose: Purpose, m: Member): Verdict |
       ...(lastEntry === undefined ? {} : { copiedEntry: lastEntry }),
     }),
   });
+
+/** The operator creates the PVC only when the EtcdSnapshot exists. So a younger one has only the name of the one whose data the PVC gets. */
+export const isOfDeletedSnapshot = ({ restore }: Observed, m: Member | undefined): boolean =>
+  isMadeSince(restore?.snapshotCreatedAt ?? -Infinity, m?.claim?.createdAt ?? Infinity);
+
+export const snapshotRecreated = 'The EtcdSnapshot was deleted and created again, so the restore begins again.';
 
 /** Undefined when the work is done, and its Pod is deleted. */
 export function doWork(o: Observed, purpose: Purpose, m: Member, work: Work): Verdict | undefined {

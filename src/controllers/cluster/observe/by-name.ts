@@ -23,6 +23,7 @@ import {
   type Pod,
   type StorageClass,
 } from '../../../kube/objects.ts';
+import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { programOf, type AgentSource } from '../../agent-program.ts';
 import { classFacts, type ClassFacts, type VolumeFound } from '../observed/claim.ts';
@@ -106,10 +107,10 @@ export async function observeVersionSnapshot(
   kube: Kube,
   { metadata, status }: EtcdCluster,
 ): Promise<Pick<Observed, 'versionSnapshot'>> {
-  const { namespace = '' } = metadata ?? {};
+  const { namespace = '', name: clusterName = '' } = metadata ?? {};
   const name = status?.rollout?.snapshot;
   const found = name === undefined ? undefined : await optional(kube, etcdSnapshots, { namespace, name });
-  return found === undefined || found === 'gone' ? {} : { versionSnapshot: versionSnapshotOf(found) };
+  return found === undefined || found === 'gone' ? {} : { versionSnapshot: versionSnapshotOf(found, clusterName) };
 }
 
 /** Kubernetes deletes the EtcdCluster last, if Pods take their time. Until then, members go away, and it refuses each new object. */
@@ -260,15 +261,18 @@ function restoreIn(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Re
 const hasPossiblyStarted = (status: EtcdCluster['status']): boolean =>
   status?.clusterID !== undefined || status?.bootstrap?.startTime !== undefined;
 
-async function findSource(kube: Kube, cluster: EtcdCluster, restore: Restore, now: number): Promise<Source> {
-  if (restore.location !== undefined) return { location: restore.location };
-  return withUsableWay(kube, cluster, await findSnapshot(kube, cluster.metadata?.namespace ?? '', restore, now));
+async function findSource(kube: Kube, cluster: EtcdCluster, restore: Restore, now: number): Promise<RestoreSource> {
+  const { location, snapshotName: name, scheduleName = '' } = restore;
+  const namespace = cluster.metadata?.namespace ?? '';
+  if (location !== undefined) return { location };
+  if (name === undefined) return withUsableWay(kube, cluster, await findInSchedule(kube, namespace, scheduleName, now));
+  const snapshot = await orUnknown(kube.get(etcdSnapshots, { namespace, name }));
+  const source = await withUsableWay(kube, cluster, sourceOfSnapshot(snapshot));
+  const created = snapshot?.metadata?.creationTimestamp;
+  return created === undefined ? source : { ...source, snapshotCreatedAt: milliseconds(created) };
 }
 
-async function findSnapshot(kube: Kube, namespace: string, restore: Restore, now: number): Promise<Source> {
-  const { snapshotName, scheduleName: name = '' } = restore;
-  if (snapshotName !== undefined)
-    return sourceOfSnapshot(await orUnknown(kube.get(etcdSnapshots, { namespace, name: snapshotName })));
+async function findInSchedule(kube: Kube, namespace: string, name: string, now: number): Promise<Source> {
   const schedule = await orUnknown(kube.get(etcdSnapshotSchedules, { namespace, name }));
   return fromSnapshots(kube, now, {
     scope: { namespace, labels: { [labels.schedule]: name } },

@@ -29,6 +29,8 @@ export interface RestoreSource {
   readonly program?: Program;
   /** Absent if the EtcdSnapshot does not exist or is not complete, and after a loss of quorum. */
   readonly location?: SnapshotLocation;
+  /** Of the EtcdSnapshot that `snapshotName` names, in milliseconds since the epoch. */
+  readonly snapshotCreatedAt?: number;
   /** What exists instead of a location. */
   readonly awaited?: Awaited;
   /** Why the operator does not choose a snapshot of the schedule by itself. */

@@ -44,13 +44,12 @@ export interface Trouble {
   readonly needsPerson: boolean;
 }
 
-export const versionSnapshotOf = ({
-  metadata,
-  status = { observedGeneration: -1 },
-}: EtcdSnapshot): VersionSnapshot => ({
-  name: metadata?.name ?? '',
-  ...(metadata?.deletionTimestamp === undefined ? progressOf(status) : { state: 'over' }),
-});
+/** Somebody can have created the EtcdSnapshot again, for another cluster. It is of no use then. */
+export function versionSnapshotOf(snapshot: EtcdSnapshot, clusterName: string): VersionSnapshot {
+  const { metadata, spec, status = { observedGeneration: -1 } } = snapshot;
+  const isUsable = metadata?.deletionTimestamp === undefined && spec.clusterName === clusterName;
+  return { name: metadata?.name ?? '', ...(isUsable ? progressOf(status) : { state: 'over' }) };
+}
 
 function progressOf(status: EtcdSnapshotStatus): Omit<VersionSnapshot, 'name'> {
   const { result, completionTime = '' } = status;

@@ -72,7 +72,7 @@ table(defragmentation, {
     given: observed(
       members(
         member('a', voter()),
-        member('b', voter(), defragmented(60_000)),
+        member('b', voter(), defragmented(59_000)),
         member('c', voter(), defragmented(30_000)),
       ),
       asking({ type: 'Defragment' }),
@@ -88,7 +88,11 @@ table(defragmentation, {
     },
   },
   'an EtcdOperation that is complete asks for nothing': {
+    given: observed(three(defragmented(59_000)), asking({ type: 'Defragment' })),
+  },
+  'a note of the second in which the EtcdOperation was created can be that of a deleted one': {
     given: observed(three(defragmented(60_000)), asking({ type: 'Defragment' })),
+    says: { kind: 'act', reason: 'Defragmenting', steps: ['Defragment shop-bbbbb', 'Latch shop-bbbbb'] },
   },
   'an EtcdOperation that is possibly refused asks for nothing yet': {
     given: observed(three(), asking({ type: 'Defragment' }, {})),

@@ -12,7 +12,15 @@ import { isHibernated } from '../../assess/wanted.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { startsEmpty } from '../../gates/new-members.ts';
 import { followVersion } from '../../gates/recovery-version.ts';
-import { dataIn, restoreData, waitForData, whatIsMissing, type Purpose } from '../../gates/restore.ts';
+import {
+  dataIn,
+  isOfDeletedSnapshot,
+  restoreData,
+  snapshotRecreated,
+  waitForData,
+  whatIsMissing,
+  type Purpose,
+} from '../../gates/restore.ts';
 import { act, actIfAny, stalled, wait, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -21,7 +29,7 @@ import { deleteClaim, placeLatch } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { makeMemberToRestore } from '../../steps/member.ts';
 import { deleteRestorePod } from '../../steps/other-pods.ts';
-import { touch } from '../../steps/pod.ts';
+import { deletePod, touch } from '../../steps/pod.ts';
 import type { Step } from '../../steps/step.ts';
 import { voidTicket } from '../../steps/ticket.ts';
 
@@ -55,6 +63,13 @@ function restoreFirstMember(o: Observed, record: Bootstrap): Verdict | undefined
 
 /** After a loss of quorum, the names of the first members are final. But a PVC without a volume has no data, so a wrong class can be corrected. */
 function replaceClaim(o: Observed, m: Member): Verdict | undefined {
+  // Only until the start of the member is noted: after that, the operator no longer reads the EtcdSnapshot.
+  if (isOfDeletedSnapshot(o, m))
+    return actIfAny('RestoringSnapshot', snapshotRecreated, [
+      ...deleteRestorePod(m),
+      ...deleteClaim(m),
+      ...deletePod(m),
+    ]);
   if (m.claim?.phase !== 'Pending' || !hasOtherClaim(o, m)) return undefined;
   return actIfAny(
     'CreatingMembers',

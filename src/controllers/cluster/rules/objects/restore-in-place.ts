@@ -23,7 +23,9 @@ import { isOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from '../../ga
 import { isSnapshotDue, lastSnapshot } from '../../gates/quorum-loss.ts';
 import {
   doWork,
+  isOfDeletedSnapshot,
   restoreData,
+  snapshotRecreated,
   waitForCertificates,
   waitForData,
   whatIsMissing,
@@ -140,6 +142,7 @@ function withLastWrites(o: Observed, clusterID: string, { bootstrap }: RestoreSt
 function whyCancelled(o: Observed, restore: RestoreStatus): string | undefined {
   if (!isAsked(o, restore))
     return 'No EtcdOperation asks for the restore any more. The operator deletes what it has prepared.';
+  if (isOfDeletedSnapshot(o, o.successor)) return snapshotRecreated;
   return isHibernated(o) || !isCorrected(o, restore) ? undefined : 'The spec has changed, so the restore begins again.';
 }
 

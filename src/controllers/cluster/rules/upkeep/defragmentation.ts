@@ -1,11 +1,11 @@
 // Gives unused space of databases back to the disk before they are full. Mostly a restart does that: see assess/restart.ts.
 // Here are the members for which a restart is worse, and the EtcdOperations of type Defragment.
-import { milliseconds } from '../../../../values/time.ts';
+import { isMadeSince, milliseconds } from '../../../../values/time.ts';
 import { isRaised } from '../../assess/alarms.ts';
 import { healthyVoters, isVoter, leaderOf, voterCount } from '../../assess/members.ts';
 import { defragmentsByRestart, isToDefragment } from '../../assess/restart.ts';
 import { howToGrow, isNearlyFull, neededSpace } from '../../assess/space.ts';
-import { acceptedTasks } from '../../assess/wanted.ts';
+import { tasksOfEarlierSeconds } from '../../assess/wanted.ts';
 import { compactableTo, defragment } from '../../gates/defragmentation.ts';
 import { outsideWindows } from '../../gates/restart.ts';
 import { wait, type Rule, type Verdict } from '../../gates/rule.ts';
@@ -21,8 +21,7 @@ export const defragmentation: Rule = {
 };
 
 function asked(o: Observed): Verdict | undefined {
-  // The clock of the API server can be ahead. The note on the PVC would then be older than the operation, and the member would defragment again.
-  for (const task of acceptedTasks(o, 'Defragment').filter(({ createdAt }) => createdAt <= o.now)) {
+  for (const task of tasksOfEarlierSeconds(o, 'Defragment')) {
     const next = leaderLast(o, leftOf(o, task));
     if (next !== undefined) return defragmentFor(o, next, task);
   }
@@ -35,7 +34,7 @@ const leftOf = (o: Observed, { createdAt, spec: { member } }: Task): readonly Me
     (m) =>
       isVoter(m) &&
       [undefined, m.name].includes(member) &&
-      (m.latch.defragmented === undefined || milliseconds(m.latch.defragmented) < createdAt),
+      !isMadeSince(milliseconds(m.latch.defragmented ?? ''), createdAt),
   );
 
 const leaderLast = (o: Observed, members: readonly Member[]): Member | undefined =>
