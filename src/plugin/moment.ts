@@ -29,7 +29,7 @@ export function momentIn(typed: string, clock: Clock): Moment {
   if (/^(newest|latest|now)$/i.test(text)) return { target: 'Newest' };
   const digits = /^(?:rev(?:ision)? ?)?(\d+)$/i.exec(text)?.[1];
   if (digits !== undefined) return revisionIn(digits);
-  const time = timeAgo(text, clock) ?? timeOfDay(text, clock);
+  const time = unixTime(text) ?? timeAgo(text, clock) ?? timeOfDay(inUsualOrder(text), clock);
   if (time === undefined)
     throw new Complaint(
       `--at does not know "${text}". Write '10 minutes ago', '10:15', 'yesterday 10:15', '2026-01-31 10:15:00 +01:00', a revision, or newest.`,
@@ -54,6 +54,20 @@ function revisionIn(digits: string): Moment {
   const revision = Number(digits);
   if (revision >= 1 && Number.isSafeInteger(revision)) return { target: 'Revision', revision };
   throw new Complaint(`--at needs a revision from 1 to ${String(Number.MAX_SAFE_INTEGER)}.`);
+}
+
+/** `@1769854499`, as `date -d` takes it. Without the sign, the number is a revision. */
+const unixTime = (text: string): number | undefined =>
+  /^@\d{1,11}$/.test(text) ? Number(text.slice(1)) * 1000 : undefined;
+
+const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
+
+/** Rewrites the time in the name of a snapshot, `20260131T101459Z`, and the output of `date`, `Sat Jan 31 10:14:59 UTC 2026`. */
+function inUsualOrder(text: string): string {
+  const [, name = '', day, rest, year] = /^[a-z]{3} ([a-z]{3}) (\d\d?) (\d.*) (\d{4})$/i.exec(text) ?? [];
+  const month = months.indexOf(name.toLowerCase()) + 1;
+  if (month > 0) return `${year}-${month}-${day} ${rest}`;
+  return text.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/i, '$1-$2-$3T$4:$5:$6Z');
 }
 
 /** A capital M can be a month. */

@@ -3,8 +3,18 @@
 /** Whole seconds, as in `metav1.Time`. */
 export const rfc3339 = (milliseconds: number): string => new Date(milliseconds).toISOString().replace(/\.\d{3}Z$/, 'Z');
 
-/** NaN for any other text. */
-export const milliseconds = (time: string): number => Date.parse(time);
+const dateTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:\d\d)$/i;
+
+/**
+ * Reads RFC 3339, also with a comma before the fraction, as `date -Ins` prints it. NaN for any other text: Kubernetes accepts more as a
+ * `date-time`, and `Date.parse` would guess what that means.
+ */
+export const milliseconds = (time: string): number =>
+  dateTime.test(time) ? Date.parse(time.replace(',', '.')) : Number.NaN;
+
+/** Undefined if `milliseconds` reads this text. */
+export const whyNoTime = (time: string): string | undefined =>
+  Number.isNaN(milliseconds(time)) ? `${time.slice(0, 48)} is no time. Write it like 2026-01-31T10:14:59Z` : undefined;
 
 /** The API server gives whole seconds. An object of the same second was possibly created before `askedAt`, so it counts as older. */
 export const isMadeSince = (createdAt: number, askedAt: number): boolean => createdAt > askedAt;

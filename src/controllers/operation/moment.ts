@@ -1,16 +1,23 @@
-// A restore to a moment that has not come yet. Pure.
+// A restore to a moment that has not come yet, or to a text that is no time. Pure.
 // Danger avoided: somebody types 22:15 for 10:15, the operation waits, and replaces the data in the night.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { BackupStatus } from '../../crd/history.ts';
-import { clockSlackMs, milliseconds } from '../../values/time.ts';
+import { clockSlackMs, milliseconds, whyNoTime } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { refused, type OperationProgress } from './progress.ts';
 
+const fields = ['restore', 'restoreKeys', 'listChanges'] as const;
+
 export function whyNoMoment({ operation }: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
-  const field = operation.spec.type === 'RestoreKeys' ? 'restoreKeys' : 'restore';
-  const { time } = operation.spec[field] ?? {};
-  const asked = milliseconds(operation.metadata?.creationTimestamp ?? '');
-  if (time === undefined || !(milliseconds(time) > asked + clockSlackMs)) return undefined;
+  const { spec, metadata } = operation;
+  const field = fields.find((each) => spec[each]?.time !== undefined);
+  if (field === undefined) return undefined;
+  const time = spec[field]?.time ?? '';
+  const unreadable = whyNoTime(time);
+  if (unreadable !== undefined) return refused('MomentNotCovered', `${field}.time ${unreadable}`);
+  const isAhead = milliseconds(time) > milliseconds(metadata?.creationTimestamp ?? '') + clockSlackMs;
+  // A list changes nothing, so its end can be in the future.
+  if (!isAhead || field === 'listChanges') return undefined;
   return refused('MomentNotCovered', `${field}.time ${time} is in the future${rangeIn(status?.backup)}`);
 }
 

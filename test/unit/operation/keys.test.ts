@@ -167,6 +167,7 @@ describe('an agent that fails', () => {
 test.each<[string, () => Promise<Asked>, object, string]>([
   ['another cluster ID', () => restoring({}, 'beef'), {}, 'Refused OtherCluster'],
   ['a moment in the future', () => restoring({ time: '2026-01-01T22:15:00Z' }), {}, 'Refused MomentNotCovered'],
+  ['a text that is no time', () => restoring({ time: '2020-01-01T10:15:00-5Z' }), {}, 'Refused MomentNotCovered'],
   ['a cluster without a history', restoring, { backup: { history: null } }, 'Refused NoHistory'],
   ['a copy that follows', restoring, { standby: { source: 'Endpoints' } }, 'Refused Standby'],
   ['a hibernated cluster', restoring, { size: 0 }, 'Open ClusterHibernated'],
