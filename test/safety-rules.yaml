@@ -584,6 +584,7 @@ test/unit/history/recorder.test.ts:
 test/unit/history/report.test.ts:
   - a recorder that falls silent is late, whatever it said last
   - a hibernation does not make a late history good
+  - a recorder with a wrong clock never makes BackedUp True
 test/unit/schedule/bases.test.ts:
   - no retention deletes the base of the oldest moment
   - no retention deletes the base that the recorder moves on to
@@ -709,6 +710,13 @@ test/unit/agent/history/keeper.test.ts:
   - retention never deletes the segments behind the base of the oldest moment
   - retention deletes no segment while nothing can be restored
   - a recorder deletes only under the cluster IDs of its own EtcdCluster
+  - a clock that is ahead expires no segment
+  - the status offers no time whose base needs a newer etcd or another key
+test/unit/agent/history/recovery-windows.test.ts:
+  - a time that a wrong clock has shown is not restored
+test/contract/history-overlap.test.ts:
+  - after a clock that was ahead, new writes have the right time
+  - a recorder that returns from a lost node hides no later write
 test/unit/agent/history/segment.test.ts:
   - a segment that is changed, cut short or renamed is never replayed
   - a segment that skips a revision is never replayed
@@ -730,6 +738,7 @@ test/contract/etcd-moments.contract.ts:
   - an alarm in the snapshot drops no write of the history
 test/unit/agent/choose-moment.test.ts:
   - a time that came after the operation never replaces the data
+  - a restore never chooses between two clusters that ran at the same time
   - a snapshot leads only into its own one of two histories with the same cluster ID
   - the newest moment is not that of an empty cluster with the same name
   - the newest moment is not older than the newest snapshot

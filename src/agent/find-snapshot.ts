@@ -1,9 +1,9 @@
 // Finds the snapshot to restore in a store, and refuses it if the new member cannot use it.
 import { Bug, StoreError } from '../errors.ts';
-import { compareVersions, parseVersion } from '../etcd/versions.ts';
 import type { Store } from '../stores/store.ts';
 import { bytes } from '../values/quantity.ts';
 import { Failure, refusal, storeError, wordsOf } from './failure.ts';
+import { isReadableBy, writtenBy } from './history/usable-bases.ts';
 import { readManifest, type Found } from './manifest.ts';
 import { dataOf, folderOf } from './names.ts';
 import { newestSnapshot } from './newest-snapshot.ts';
@@ -56,10 +56,10 @@ export type Database = Pick<Manifest, 'storageVersion' | 'etcdVersion' | 'contai
 /** If possible before the download, which can take long. */
 export function refuseUnfit(manifest: Database, task: Pick<FetchTask, 'version' | 'quota' | 'acceptsAuth'>): void {
   const { version, quota, acceptsAuth } = task;
-  const { storageVersion, etcdVersion, database, contains } = manifest;
-  const written = storageVersion ?? etcdVersion;
-  if (isNewerMinor(written, version)) {
-    throw new Failure('SnapshotTooNew', `Etcd ${version} cannot read the snapshot: etcd ${written} has written it.`);
+  const { database, contains } = manifest;
+  if (!isReadableBy(manifest, version)) {
+    const words = `Etcd ${version} cannot read the snapshot: etcd ${writtenBy(manifest)} has written it.`;
+    throw new Failure('SnapshotTooNew', words);
   }
   if (contains.includes('Auth') && !acceptsAuth) throw hasAuth();
   if (database.size >= quota) {
@@ -73,9 +73,3 @@ export const hasAuth = (): Failure =>
     'SnapshotHasAuth',
     'Authentication is on in the snapshot. Set `tls.client.mode` to Allow, and without client certificates also `auth.enabled`. To start without it, set `auth` of the restore to TurnOff.',
   );
-
-function isNewerMinor(a: string, b: string): boolean {
-  const [newer, older] = [parseVersion(a), parseVersion(b)];
-  if (newer === undefined || older === undefined) return true;
-  return compareVersions({ ...newer, patch: 0 }, { ...older, patch: 0 }) > 0;
-}

@@ -28,6 +28,9 @@ export const isManifest = (name: string): boolean => name.endsWith(manifestEndin
 export const ownNames = (manifest: string): string | undefined =>
   /^(.+\/[^/_]+_[0-9a-f]{8}_)\d{8}T\d{6}Z\.json$/.exec(manifest)?.[1];
 
+/** The 8 digits of the EtcdSnapshot's UID in the name of a manifest. */
+export const snapshotID = (manifest: string): string | undefined => ownNames(manifest)?.slice(-9, -1);
+
 /** Nothing chooses a snapshot with this name by itself. People can still restore the snapshot by this name. */
 export const rejectedName = (manifest: string): string => manifest.replace(/\.json$/, `.rejected${manifestEnding}`);
 

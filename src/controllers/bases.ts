@@ -3,6 +3,7 @@ import { folderOf } from '../agent/names.ts';
 import { isCorrupt } from '../agent/wanted.ts';
 import type { EtcdCluster } from '../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../crd/etcdsnapshot.ts';
+import { isDataMissing } from '../crd/labels.ts';
 import { isSameStore } from '../crd/same-store.ts';
 import { milliseconds } from '../values/time.ts';
 
@@ -16,6 +17,17 @@ export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean 
   const { result, location, clusterID = '', contains } = status ?? {};
   if (result !== 'Succeeded' || location === undefined || isCorrupt(contains)) return false;
   return [cluster.status?.clusterID, ...earlierIDs(cluster)].includes(clusterID) && isBeside(cluster, location);
+}
+
+/** A base that the status can offer: the store has its data, and the keys of the history open it. */
+export const isUsableBase = (cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
+  isBase(cluster, snapshot) && !isDataMissing(snapshot) && hasKeysOfHistory(cluster, snapshot);
+
+/** A snapshot can have its own `encryption`, for example for an offline key. */
+export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): boolean {
+  const own = spec.encryption?.recipients ?? [];
+  const ofHistory = cluster.spec.backup?.encryption?.recipients ?? [];
+  return own.length === 0 || (ofHistory.length > 0 && ofHistory.every((recipient) => own.includes(recipient)));
 }
 
 type Location = NonNullable<NonNullable<EtcdSnapshot['status']>['location']>;

@@ -1,6 +1,7 @@
 // The schemas of `spec.backup.history` and `status.backup` of an EtcdCluster: all writes between the snapshots.
 import { Type, type Static } from '@sinclair/typebox';
 import { duration } from './duration.ts';
+import { listedSpans } from './listed-spans.ts';
 import { messages } from './messages.ts';
 import { list, object, size, text, time, word } from './schema.ts';
 
@@ -24,9 +25,15 @@ const interruption = object('A time to which no restore is possible.', {
   cause: word('The cause in one word. docs/backups.md explains each.'),
 });
 
-const lateSpan = object('A time in which the recorder was more than 5 s behind.', {
+const lateSpan = object('A time in which the recorder was more than 5 s behind, or had a wrong clock.', {
   from: time('Its beginning.'),
   until: time('Its end.'),
+});
+
+const newerVersion = object('A time whose snapshots the current version of etcd cannot read.', {
+  from: time('Its beginning.'),
+  until: time('Its end.'),
+  version: text('The oldest minor version that can restore it, such as 3.6.', { maxLength: 32 }),
 });
 
 const revision = (description: string) => text(description, { maxLength: 32 });
@@ -50,9 +57,16 @@ export const backupStatus = object(
   {
     from: Type.Optional(time('The oldest moment. Absent until the history has a snapshot.')),
     until: Type.Optional(time('The newest moment. The store is up to a minute further.')),
-    interruptions: Type.Optional(list('The newest 16 interruptions, the oldest first.', interruption, 16)),
+    interruptions: Type.Optional(list('The newest 16 interruptions, the oldest first.', interruption, listedSpans)),
     lateSpans: Type.Optional(
-      list('The newest 16 times in which a restore needs a revision instead of a time.', lateSpan, 16),
+      list('The newest 16 times in which a restore needs a revision instead of a time.', lateSpan, listedSpans),
+    ),
+    newerVersions: Type.Optional(
+      list(
+        'After a downgrade: the newest 16 times that only a newer version of etcd can restore.',
+        newerVersion,
+        listedSpans,
+      ),
     ),
     oldestBase: Type.Optional(
       text('The manifest of the snapshot that a restore to the oldest moment starts with. No retention deletes it.', {

@@ -110,6 +110,8 @@ export const annotations = {
   touched: `${group}/touched`,
   /** On an EtcdSnapshot and an EtcdOperation: which object the operator has worked on, and where its data is. Backup tools keep this. */
   origin: `${group}/origin`,
+  /** On a complete EtcdSnapshot: since when the store lacks its data, as the recorder of its cluster has found. */
+  dataMissing: `${group}/data-missing`,
   /** On an EtcdUser: each new text replaces the login. Users set it. */
   replaceLogin: `${group}/replace-login`,
   /** On the Secret of an EtcdUser: `status.replacements`, when its login was written. */
@@ -123,6 +125,9 @@ export const annotations = {
 /** People also write `yes` or `1`, and then believe that the cluster is paused. */
 export const isPausedByAnnotation = ({ metadata }: KubeObject): boolean =>
   !['false', undefined].includes(metadata?.annotations?.[annotations.paused]);
+
+export const isDataMissing = ({ metadata }: KubeObject): boolean =>
+  metadata?.annotations?.[annotations.dataMissing] !== undefined;
 
 /** On an EtcdCluster with `whenDeleted: Delete`: the cluster exists until the operator has deleted its PVCs. */
 export const retentionFinalizer = `${group}/retention`;

@@ -12,6 +12,19 @@ export const hasNoHistory = (cluster: EtcdCluster): string =>
 /** Undefined if nothing speaks against the moment. The status has no revisions. */
 export function whyNotCovered(cluster: EtcdCluster, moment: Moment, clock: Clock): string | undefined {
   if (cluster.spec.backup?.history === undefined) return hasNoHistory(cluster);
+  const tooNew = moment.target === 'Time' ? whyNewerVersion(cluster, moment.time) : undefined;
+  return tooNew ?? whyOutsideRange(cluster, moment, clock);
+}
+
+function whyNewerVersion({ status }: EtcdCluster, time: number): string | undefined {
+  const span = status?.backup?.newerVersions?.find((each) => isIn(each, time));
+  return (
+    span &&
+    `Only etcd ${span.version} or newer can restore this time, which is from before a downgrade. Raise spec.version first, or create an EtcdCluster with that version and bootstrap.restore.`
+  );
+}
+
+function whyOutsideRange(cluster: EtcdCluster, moment: Moment, clock: Clock): string | undefined {
   const { from, until } = cluster.status?.backup ?? {};
   if (from === undefined || until === undefined)
     return `The history of ${keyOf(cluster)} has no moment yet. To see why: ${commandFor(cluster, 'history')}`;
@@ -19,6 +32,9 @@ export function whyNotCovered(cluster: EtcdCluster, moment: Moment, clock: Clock
   if (moment.time < milliseconds(from)) return `The history begins later. ${nearest([from], clock)}`;
   return whyTooNew(cluster, moment.time, until, clock) ?? whyInGap(cluster, moment.time, clock);
 }
+
+const isIn = ({ from, until }: { readonly from: string; readonly until: string }, time: number): boolean =>
+  milliseconds(from) <= time && time <= milliseconds(until);
 
 const whyTooNew = (cluster: EtcdCluster, time: number, until: string, clock: Clock): string | undefined =>
   time > milliseconds(until) && !goesOn(cluster, clock.now)
@@ -42,7 +58,7 @@ function whyInGap({ status }: EtcdCluster, time: number, clock: Clock): string |
   const late = lateSpans.find(has);
   return (
     late &&
-    `The recorder was late there, so only a revision names the moment. ${nearest([late.from, late.until], clock)}`
+    `The recorder was late there or had a wrong clock, so only a revision names the moment. ${nearest([late.from, late.until], clock)}`
   );
 }
 

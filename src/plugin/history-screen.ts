@@ -1,6 +1,7 @@
 // To which moments a cluster can be restored, on one screen. Pure.
 import type { EtcdCluster } from '../crd/etcdcluster.ts';
 import type { BackupStatus } from '../crd/history.ts';
+import { listedSpans } from '../crd/listed-spans.ts';
 import { table } from '../values/table.ts';
 import { milliseconds } from '../values/time.ts';
 import { commandFor, keyOf } from './command.ts';
@@ -14,6 +15,7 @@ export function historyScreen(cluster: EtcdCluster, clock: Clock): string {
     [`${keyOf(cluster)}  ${headlineOf(backup)}`],
     table([...rangeOf(cluster, clock), ...trialOf(backup, clock), ...troubleOf(cluster)]),
     gapsOf(backup, clock),
+    newerVersionsOf(backup, clock),
     backup.from === undefined ? [] : [exampleOf(cluster, milliseconds(backup.from), clock)],
   ];
   return `${parts.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n')}\n`;
@@ -76,5 +78,18 @@ function gapsOf({ interruptions = [], lateSpans = [] }: BackupStatus, clock: Clo
     until === undefined ? 'the next snapshot' : at(until),
     why,
   ]);
-  return rows.length === 0 ? [] : table([['GAP AFTER', 'BEFORE', 'WHY'], ...rows]);
+  const isCut = [interruptions, lateSpans].some(({ length }) => length >= listedSpans);
+  const more = isCut
+    ? [`The status lists only the newest ${String(listedSpans)} of each kind. A restore names older gaps.`]
+    : [];
+  return rows.length === 0 ? [] : [...table([['GAP AFTER', 'BEFORE', 'WHY'], ...rows]), ...more];
+}
+
+function newerVersionsOf({ newerVersions = [] }: BackupStatus, clock: Clock): string[] {
+  const rows = newerVersions.map(({ from, until, version }) => [
+    local(milliseconds(from), clock),
+    local(milliseconds(until), clock),
+    `etcd ${version} or newer`,
+  ]);
+  return rows.length === 0 ? [] : table([['ALSO FROM', 'UNTIL', 'NEEDS'], ...rows]);
 }

@@ -7,6 +7,8 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import { writeSuccessor } from '../../src/agent/history/replaced.ts';
 import { Shelf } from '../../src/agent/history/shelf.ts';
+import { readManifest } from '../../src/agent/manifest.ts';
+import type { Manifest } from '../../src/agent/task.ts';
 import { rootEntries } from '../../src/controllers/cluster/assess/auth.ts';
 import { StoreError } from '../../src/errors.ts';
 import { toHex } from '../../src/etcd/endpoint.ts';
@@ -219,11 +221,36 @@ export function momentsContract(minor: Minor): void {
       expect(answer).toMatchObject({ manifestName: manifest, reached: { revision: '4' } });
     });
 
+    test.each<[string, (manifest: Manifest) => Manifest]>([
+      ['of a newer etcd', (newer) => ({ ...newer, storageVersion: '3.99.0' })],
+      ['for another key', (newer) => ({ ...newer, object: { ...newer.object, recipients: ['age1offline'] } })],
+    ])('an older snapshot takes the place of one %s', async (what, change) => {
+      const { source, manifest } = await recorded(what.replaceAll(' ', '-'));
+      await writeSegment(source, 'a');
+      const newer = await source.snapshot();
+      await writeSegment(source, 'b');
+      source.store.objects.set(newer, Buffer.from(JSON.stringify(change(await readManifest(newer, source.store)))));
+      const restoring = restore(source.store, newest);
+      await expect(restoring).resolves.toMatchObject({
+        answer: { manifestName: manifest, reached: { revision: '4' } },
+      });
+    });
+
     test('a revision that came after the operation never replaces the data', async () => {
       const { source } = await recorded('early');
       await writeSegment(source, 'a');
       const replay = { target: 'Revision', revision: '3', askedTime: rfc3339(at(5)) } as const;
       await expect(restore(source.store, { replay })).rejects.toMatchObject({ reason: 'MomentNotCovered' });
+    });
+
+    test('a revision that a clock ahead has given a time after the operation is restored', async () => {
+      const { source } = await recorded('ahead');
+      source.second = Math.floor((Date.now() - at(0)) / 1000) + 3600;
+      await writeSegment(source, 'a');
+      const replay = { target: 'Revision', revision: '3', askedTime: rfc3339(Date.now() + 60_000) } as const;
+      await expect(restore(source.store, { replay })).resolves.toMatchObject({
+        answer: { reached: { revision: '3' } },
+      });
     });
 
     describe('plain files', () => {

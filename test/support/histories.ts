@@ -44,11 +44,11 @@ export class WrittenHistory {
   }
 
   /** Takes one second. Returns the name of its manifest. */
-  snapshot(second: number, revision: number, more: Partial<Manifest> = {}): string {
+  snapshot(second: number, revision: number, more: Partial<Manifest> = {}, recipients: readonly string[] = []): string {
     const startTime = rfc3339(at(second));
     const names = namesOf({ ...task, startTime });
     const times = { startTime, completionTime: rfc3339(at(second + 1)) };
-    const object = { ...manifest.object, name: names.data, size: 1 };
+    const object = { ...manifest.object, name: names.data, size: 1, recipients };
     const all = { ...manifest, cluster: task.cluster, ...times, revision: String(revision), object, ...more };
     this.store.objects.set(names.data, Buffer.alloc(1));
     this.store.objects.set(names.manifest, Buffer.from(JSON.stringify(all)));

@@ -1,7 +1,16 @@
 // Adds segments to one part of a history. One segment is one object, so an upload that is interrupted leaves nothing.
 import { StoreError } from '../../errors.ts';
 import type { Entry } from './entry.ts';
-import { hourAt, hourFolder, hourMarker, noHash, segmentName, type Part, type Segment } from './names.ts';
+import {
+  followsClockStep,
+  hourAt,
+  hourFolder,
+  hourMarker,
+  noHash,
+  segmentName,
+  type Part,
+  type Segment,
+} from './names.ts';
 import { runOf, type Run } from './runs.ts';
 import { onePiece, packSegment, type Packed } from './segment.ts';
 import type { Shelf } from './shelf.ts';
@@ -33,7 +42,8 @@ export class Chain {
   /** One at a time. The next one can be packed before this one is in the store. */
   async pack({ entries, ...about }: Batch): Promise<Packed> {
     const { number = -1, hash: before = noHash, time = 0 } = this.#end ?? {};
-    const place = { number: number + 1, before, time: Math.max(about.time, time) };
+    const earliest = followsClockStep({ time }, about.late) ? 0 : time;
+    const place = { number: number + 1, before, time: Math.max(about.time, earliest) };
     const packed = await packSegment({ ...about, ...place }, entries, this.#recipients);
     this.#end = packed.segment;
     return packed;

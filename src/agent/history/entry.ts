@@ -5,7 +5,7 @@ import type { DataHash } from '../../etcd/etcd.ts';
 export type Entry = Content & {
   /** Of the source after this entry. A `Transaction` adds one; all other kinds keep it. */
   readonly revision: bigint;
-  /** When the recorder heard of it, in milliseconds since the epoch. Never less than that of the entry before. */
+  /** When the recorder heard of it, in milliseconds since the epoch. Less than that of the entry before only after a clock step. */
   readonly time: number;
 };
 

@@ -1,11 +1,12 @@
 // The names of a history in its store. They are under PREFIX/NAMESPACE/CLUSTER_history/, so a list of the snapshots never has them:
 //   ID/PART/HOUR/SEGMENT   the entries of a few seconds. The names alone show whether a chain is complete, and which one has a moment.
-//   index/FORMAT_ID_…      one object for each HOUR, and for each member with other data. Stores cannot list folders without their content.
+//   index/FORMAT_ID_…      one object for each HOUR, member with other data, and set of keys. Stores cannot list folders without their content.
 // Pure. docs/decisions has the format with its reasons.
 import type { Destination } from '../../crd/destination.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { encryptedEnding, folderOf } from '../names.ts';
 import type { Cause, Divergent } from './record-task.ts';
+import type { KeySet } from './usable-bases.ts';
 
 export const format = 1;
 
@@ -46,7 +47,7 @@ export interface Segment {
   /** The revision before its first entry, and after its last one. */
   readonly after: bigint;
   readonly last: bigint;
-  /** The last linearizable read that the chain is complete for. Never less than that of the segment before. */
+  /** The last linearizable read that the chain is complete for. Less than that of the segment before only after a clock step. */
   readonly time: number;
   /** Transactions of this span have a time that is more than 5 s too late. */
   readonly late?: Span;
@@ -60,6 +61,10 @@ export interface Segment {
   readonly hash: string;
   readonly isEncrypted: boolean;
 }
+
+/** The clock of the recorder went back behind `previous`. The next segment says so with a late span that begins before the time of that one. */
+export const followsClockStep = (previous: Pick<Segment, 'time'>, late: Span | undefined): boolean =>
+  late !== undefined && late.from < previous.time;
 
 export const noHash = '0'.repeat(16);
 
@@ -110,10 +115,15 @@ export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: Hour): s
 export const voidMarker = ({ clusterID, time, id, equalRevision, name }: Void): string =>
   `${indexFolder}${[format, clusterID, 'void', time, id, equalRevision, name].join('_')}`;
 
+/** The history has segments for these recipients. The segments do not tell, because age hides for whom it encrypts. */
+export const keysMarker = (clusterID: string, keys: KeySet): string =>
+  `${indexFolder}${[format, clusterID, 'keys', keys.join('-')].join('_')}`;
+
 export interface Index {
   /** The oldest first. */
   readonly hours: readonly Hour[];
   readonly voids: readonly Void[];
+  readonly keySets: readonly { readonly clusterID: string; readonly keys: KeySet }[];
   /** A newer operator has written something that this one cannot read. */
   readonly hasNewerFormat: boolean;
 }
@@ -128,6 +138,10 @@ export function indexIn(names: readonly string[]): Index {
   return {
     hours: hours.sort((a, b) => a.part.begin - b.part.begin || (hourFolder(a) < hourFolder(b) ? -1 : 1)),
     voids: all(/^index\/1_([\da-f]+)_void_(\d+)_([\da-f]+)_(\d+)_(.*)$/, voidOf),
+    keySets: all(/^index\/1_([\da-f]+)_keys_([\da-f-]+)$/, ([clusterID = '', keys = '']) => ({
+      clusterID,
+      keys: keys.split('-'),
+    })),
     hasNewerFormat: all(/^index\/(\d+)_/, ([found]) => Number(found)).some((found) => found > format),
   };
 }

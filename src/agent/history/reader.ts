@@ -1,12 +1,14 @@
 // Reads the entries of a history in their order. Each segment must have the hash that the next one builds on.
 import { buffer } from 'node:stream/consumers';
-import { StoreError } from '../../errors.ts';
+import { Bug, StoreError } from '../../errors.ts';
 import { Failure } from '../failure.ts';
 import { isNeeded, type Entry } from './entry.ts';
 import { hourFolder, segmentName, type Hour } from './names.ts';
-import { chainIn, type Listed, type Run } from './runs.ts';
+import { recoveryWindows } from './recovery-windows.ts';
+import type { Listed, Run } from './runs.ts';
 import { unpackSegment } from './segment.ts';
 import type { Shelf } from './shelf.ts';
+import { contains } from './spans.ts';
 import type { Stretch } from './stretches.ts';
 import type { Moment } from './way.ts';
 
@@ -23,19 +25,35 @@ export interface Reading {
 export async function* entriesOf(shelf: Shelf, reading: Reading): AsyncGenerator<readonly Entry[]> {
   const { stretch, after, moment, identities } = reading;
   if (after < stretch.after) throw missing(after);
-  const runs = stretch.runs.filter(({ end }) => end.last >= after);
-  for (const ofHour of Map.groupBy(runs, hourFolder).values()) {
-    for await (const { segment, bytes } of download(shelf, ofHour, after)) {
-      const entries = await unpackSegment({ segment, bytes }, identities);
-      const wanted = entries.filter((entry) => !isPast(entry, moment));
+  const lastPeriod = periodOf(stretch, moment);
+  for (const [period, { runs }] of stretch.periods.slice(0, lastPeriod + 1).entries()) {
+    // All writes of an earlier clock period came before the time, whatever their own times say.
+    const limit = moment.target === 'Time' && period < lastPeriod ? ({ target: 'Newest' } as const) : moment;
+    for await (const packed of downloadAll(shelf, runs, after)) {
+      const entries = await unpackSegment(packed, identities);
+      const end = entries.findIndex((entry) => entry.kind === 'Transaction' && isPast(entry, limit));
+      const wanted = entries.slice(0, end < 0 ? undefined : end).filter((entry) => !isPast(entry, limit));
       yield wanted.filter((entry) => isNeeded(entry, after));
-      if (wanted.length < entries.length) return;
+      if (end >= 0 || isPast({ time: packed.segment.time, revision: 0n }, limit)) return;
     }
   }
 }
 
-const isPast = ({ time, revision }: Entry, moment: Moment): boolean =>
+/** The index of the clock period in which the reading ends. */
+function periodOf(stretch: Stretch, moment: Moment): number {
+  if (moment.target !== 'Time') return stretch.periods.length - 1;
+  const window = recoveryWindows([stretch]).findLast((each) => contains(each, moment.time));
+  if (window === undefined) throw new Bug('a reading of a time that no recovery window has');
+  return window.period;
+}
+
+const isPast = ({ time, revision }: Pick<Entry, 'time' | 'revision'>, moment: Moment): boolean =>
   moment.target === 'Time' ? time > moment.time : moment.target === 'Revision' && revision > moment.revision;
+
+async function* downloadAll(shelf: Shelf, runs: readonly Run[], after: bigint) {
+  const needed = runs.filter(({ end }) => end.last >= after);
+  for (const ofHour of Map.groupBy(needed, hourFolder).values()) yield* download(shelf, ofHour, after);
+}
 
 const missing = (revision: bigint): Failure =>
   new Failure('SnapshotNotFound', `The store no longer has all of the history after revision ${revision}.`);
@@ -66,12 +84,16 @@ async function* download(shelf: Shelf, runs: readonly Run[], after: bigint) {
 
 /** From the beginning of one run to the end of another. The store can have changed since these were listed. */
 function linked(listed: readonly Listed[], first: Run, last: Run): readonly Listed[] {
-  const all = chainIn(listed, last.end.hash);
-  const chain = all.slice(all.findIndex(({ before }) => before === first.before));
-  const hashes = [first.before, ...chain.map(({ hash }) => hash)];
-  const isWhole = chain.every(({ before }, at) => before === hashes[at]) && hashes.at(-1) === last.end.hash;
-  if (!isWhole) throw missing(first.after);
-  return chain;
+  const byHash = new Map(listed.map((segment) => [segment.hash, segment]));
+  const chain: Listed[] = [];
+  for (let hash = last.end.hash; hash !== first.before;) {
+    const segment = byHash.get(hash);
+    if (segment === undefined) throw missing(first.after);
+    byHash.delete(hash);
+    chain.push(segment);
+    hash = segment.before;
+  }
+  return chain.reverse();
 }
 
 async function read({ store, folder }: Shelf, hour: Hour, segment: Listed): Promise<Uint8Array> {

@@ -59,8 +59,12 @@ export interface HistoryState {
   readonly revision?: string;
   /** The newest 16, the oldest first. The last one has no `until` while the recorder waits for a base. */
   readonly interruptions: readonly Interruption[];
-  /** The newest 16. The recorder was more than 5 s behind, so a restore to a moment in such a span needs a revision. */
+  /** The newest 16. The recorder was more than 5 s behind, or its clock was wrong. So a restore to a moment in such a span needs a revision. */
   readonly late: readonly { readonly from: string; readonly until: string }[];
+  /** The newest 16 spans that only a newer minor version of etcd can restore, such as `3.6`. Absent without a downgrade. */
+  readonly newerVersions?: readonly { readonly from: string; readonly until: string; readonly version: string }[];
+  /** Which snapshots of the cluster's folder have their data. Absent from a recorder of an earlier release. */
+  readonly storedSnapshots?: StoredSnapshots;
   /** Of all segments. */
   readonly bytes: number;
   /** The name of the manifest of the snapshot where `from` begins, or began in the last hour. No retention is allowed to delete it, and older bases are not needed. */
@@ -80,6 +84,13 @@ export interface HistoryState {
   readonly trouble?: { readonly reason: Trouble; readonly message: string };
 }
 
+export interface StoredSnapshots {
+  /** When the list began. */
+  readonly time: string;
+  /** As `snapshotID` gives them. */
+  readonly ids: readonly string[];
+}
+
 export interface Interruption {
   /** The nearest moments that can be restored. */
   readonly from: string;
@@ -93,6 +104,7 @@ export type Cause =
   | 'Diverged' // the cluster has a lower revision or another last transaction than the store: its volumes went back in time
   | 'RevisionSkipped' // etcd has left out a revision
   | 'MemberDiverged' // the member that the recorder followed had other data than most voters
+  | 'Overlap' // two clusters, or two copies of one, were recorded at the same time
   | 'SegmentMissing'; // somebody has deleted objects in the store
 
 export type Trouble =

@@ -1,13 +1,14 @@
-// From the names in one hour to the chain of segments that counts, and to a short form of it: three days have 130,000 segments. Pure.
-import { hourFolder, type Hour, type Segment, type Span } from './names.ts';
+// Condenses the segments of one hour into runs, because three days have 130,000 segments. Pure.
+import type { Hour, Segment, Span } from './names.ts';
 
 export interface Listed extends Segment {
   /** Bytes. */
   readonly size: number;
 }
 
-/** Segments of one hour that follow each other. `after` and `before` are those of the first one, and the rest is that of `end`. */
+/** Segments of one hour that follow each other. `number`, `after` and `before` are those of the first one, and the rest is that of `end`. */
 export interface Run extends Hour {
+  readonly number: number;
   readonly after: bigint;
   readonly before: string;
   /** The time of its first segment. */
@@ -17,26 +18,13 @@ export interface Run extends Hour {
   readonly bytes: number;
 }
 
-/**
- * A recorder on a node that is cut off can go on writing beside its successor. Both chains are true, and the one that reaches the later time
- * counts. `wanted`: the hash that the next hour builds on. Returns the oldest first, with gaps where segments are missing.
- */
-export function chainIn<T extends Segment>(segments: readonly T[], wanted?: string): readonly T[] {
-  const byHash = new Map(segments.map((segment) => [segment.hash, segment]));
-  const newestFirst = segments.toSorted((a, b) => b.time - a.time || b.number - a.number || (a.hash < b.hash ? -1 : 1));
-  const chain: T[] = [];
-  for (let at = byHash.get(wanted ?? '') ?? newestFirst[0]; at !== undefined;) {
-    chain.push(at);
-    const { before, number } = at;
-    const linked = byHash.get(before);
-    at = linked !== undefined && linked.number < number ? linked : newestFirst.find((each) => each.number < number);
-  }
-  return chain.reverse();
-}
+/** A running recorder stores a segment at least once a minute. Between segments that are further apart, possibly none ran. */
+export const maxSegmentDistanceMs = 70_000;
 
 export const runOf = ({ part, hour }: Hour, { size, ...end }: Listed): Run => ({
   part,
   hour,
+  number: end.number,
   after: end.after,
   before: end.before,
   since: end.time,
@@ -45,19 +33,43 @@ export const runOf = ({ part, hour }: Hour, { size, ...end }: Listed): Run => ({
   bytes: size,
 });
 
-/** Joins what nothing tells apart. `revisions`: a run that reaches or passes one of these stays as it is, so its time stays exact. */
-export function condense(runs: readonly Run[], revisions: readonly bigint[]): readonly Run[] {
+export interface Boundaries {
+  /** A run that reaches or passes one of these stays a single segment, so its time stays exact. */
+  readonly revisions: readonly bigint[];
+  /** Whether a segment outside of this list continues the one with this hash. */
+  readonly isContinued: (hash: string) => boolean;
+}
+
+/** Keeps every branch: two recorders can continue the same segment. A run ends where the chain branches. */
+export function condense(hour: Hour, segments: readonly Listed[], boundaries: Boundaries): readonly Run[] {
+  const { revisions, isContinued } = boundaries;
   const isPlain = ({ late, after, end }: Run): boolean =>
     late === undefined &&
     (after === end.last || !revisions.some((revision) => after <= revision && revision <= end.last));
-  const joined: Run[] = [];
-  for (const run of runs) {
-    const last = joined.at(-1);
-    if (last === undefined || !goesOn(last, run) || !isPlain(last) || !isPlain(run)) joined.push(run);
-    else joined[joined.length - 1] = { ...last, end: run.end, bytes: last.bytes + run.bytes };
+  const children = Map.groupBy(segments, ({ before }) => before);
+  const isBranchPoint = (hash: string): boolean => children.get(hash)?.length !== 1 || isContinued(hash);
+  const byEnd = new Map<string, Run>();
+  for (const segment of segments.toSorted((a, b) => a.number - b.number)) {
+    const run = runOf(hour, segment);
+    const parent = byEnd.get(run.before);
+    if (parent !== undefined && goesOn(parent, run) && isPlain(parent) && isPlain(run) && !isBranchPoint(run.before)) {
+      byEnd.delete(run.before);
+      byEnd.set(segment.hash, { ...parent, end: run.end, bytes: parent.bytes + run.bytes });
+    } else byEnd.set(segment.hash, run);
   }
-  return joined;
+  return [...byEnd.values()];
 }
 
-const goesOn = (a: Run, b: Run): boolean =>
-  b.before === a.end.hash && a.end.member === b.end.member && hourFolder(a) === hourFolder(b);
+const goesOn = ({ end }: Run, next: Run): boolean =>
+  end.member === next.end.member && end.time <= next.since && next.since - end.time <= maxSegmentDistanceMs;
+
+/** Splits a list into groups of neighbors. */
+export function splitWhere<T>(all: readonly T[], isBoundary: (previous: T, next: T) => boolean): readonly T[][] {
+  const groups: T[][] = [];
+  for (const [at, item] of all.entries()) {
+    const previous = all[at - 1];
+    if (previous === undefined || isBoundary(previous, item)) groups.push([item]);
+    else groups.at(-1)?.push(item);
+  }
+  return groups;
+}

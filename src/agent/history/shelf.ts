@@ -4,23 +4,30 @@ import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
 import { Failure } from '../failure.ts';
 import { tryManifest } from '../manifest.ts';
-import { dataOf, folderOf, manifestsIn } from '../names.ts';
+import { dataNames, dataOf, folderOf, manifestsIn } from '../names.ts';
 import type { Manifest } from '../task.ts';
 import { isCorrupt } from '../wanted.ts';
-import { historyFolderOf, hourFolder, indexFolder, indexIn, partName, segmentIn } from './names.ts';
+import { historyFolderOf, hourFolder, indexFolder, indexIn, segmentIn } from './names.ts';
 import type { Hour, Index, Void } from './names.ts';
-import { chainIn, condense, runOf, type Listed, type Run } from './runs.ts';
+import { condense, type Listed, type Run } from './runs.ts';
 import type { Listing, Snapshot } from './stretches.ts';
 
 export class Shelf {
   readonly store: Store;
   /** The beginning of all names of the history. */
   readonly folder: string;
+  /** The clock of the reader. */
+  readonly now: () => number;
+  /** The manifests whose data the last list of snapshots had, also those that are no base. */
+  present: readonly string[] = [];
+  /** Why the last list could not read the manifest of the newest snapshot. */
+  unreadable: Error | undefined;
   readonly #snapshotFolder: string;
   /** A manifest never changes. Undefined: it is damaged. */
   #manifests = new Map<string, Manifest | undefined>();
 
-  constructor(store: Store, destination: Destination, cluster: Parameters<typeof folderOf>[1]) {
+  constructor(store: Store, destination: Destination, cluster: Parameters<typeof folderOf>[1], now = () => Date.now()) {
+    this.now = now;
     this.store = store;
     this.folder = historyFolderOf(destination, cluster);
     this.#snapshotFolder = folderOf(destination, cluster);
@@ -33,7 +40,7 @@ export class Shelf {
       throw new Failure('SnapshotTooNew', `A newer operator has written ${this.folder}. Upgrade this operator first.`);
     }
     const snapshots = hours.length === 0 ? [] : await this.snapshots();
-    return { runs: await this.runs(hours, revisionsOf(snapshots, voids)), voids, snapshots };
+    return { runs: await this.runs(hours, revisionsOf(snapshots, voids)), voids, snapshots, now: this.now() };
   }
 
   async index(): Promise<Index> {
@@ -41,15 +48,20 @@ export class Shelf {
     return indexIn(objects.map(({ name }) => name.slice(this.folder.length)));
   }
 
-  /** The oldest first. `last`: what the store has behind this run is left out. */
-  async runs(hours: readonly Hour[], revisions: readonly bigint[], last?: Run): Promise<readonly Run[]> {
+  /** Of all branches. `endsRun`: a run must end with the segment that has this hash, because the caller has the next one. */
+  async runs(
+    hours: readonly Hour[],
+    revisions: readonly bigint[],
+    endsRun: (hash: string) => boolean = () => false,
+  ): Promise<readonly Run[]> {
     const runs: Run[] = [];
-    const next = last && { part: last.part, before: last.end.hash };
+    const continued = new Set<string>();
+    const isContinued = (hash: string): boolean => continued.has(hash) || endsRun(hash);
+    // The newest first: a branch can begin in the middle of an earlier hour.
     for (const hour of hours.toReversed()) {
-      const later = runs[0] ?? next;
-      const wanted = later !== undefined && partName(later.part) === partName(hour.part) ? later.before : undefined;
-      const chain = chainIn(await this.segments(hour), wanted).map((segment) => runOf(hour, segment));
-      runs.unshift(...condense(chain, revisions));
+      const ofHour = condense(hour, await this.segments(hour), { revisions, isContinued });
+      for (const { before } of ofHour) continued.add(before);
+      runs.unshift(...ofHour);
     }
     return runs;
   }
@@ -66,11 +78,15 @@ export class Shelf {
   async snapshots(): Promise<readonly Snapshot[]> {
     const sizes = new Map((await this.store.list(this.#snapshotFolder)).map(({ name, size }) => [name, size]));
     const names = manifestsIn([...sizes.keys()]);
+    this.present = names.filter((name) => dataNames(name).some((data) => sizes.has(data)));
     this.#manifests = new Map([...this.#manifests].filter(([name]) => sizes.has(name)));
     const unread = names.filter((name) => !this.#manifests.has(name));
+    const errors: (Error | undefined)[] = [];
     for (let at = 0; at < unread.length; at += readsAtOnce) {
-      await Promise.all(unread.slice(at, at + readsAtOnce).map((name) => this.#read(name, sizes.get(name))));
+      const batch = unread.slice(at, at + readsAtOnce);
+      errors.push(...(await Promise.all(batch.map((name) => this.#read(name, sizes.get(name))))));
     }
+    this.unreadable = unread[0] === names[0] ? errors[0] : undefined;
     return names.flatMap((manifestName) => {
       const manifest = this.#manifests.get(manifestName);
       if (manifest === undefined || isCorrupt(manifest.contains)) return [];
@@ -79,10 +95,12 @@ export class Shelf {
   }
 
   /** A manifest that the store refuses, as in an archive tier, is no base. An outage says nothing about it. */
-  async #read(name: string, size: number | undefined): Promise<void> {
+  async #read(name: string, size: number | undefined): Promise<Error | undefined> {
     const manifest = await tryManifest(name, this.store, size);
     if (manifest instanceof StoreError && manifest.code === 'Unreachable') throw manifest;
-    if (!(manifest instanceof Error)) this.#manifests.set(name, manifest);
+    if (manifest instanceof Error) return manifest;
+    this.#manifests.set(name, manifest);
+    return undefined;
   }
 }
 

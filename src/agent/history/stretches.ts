@@ -1,10 +1,12 @@
-// What a history can restore: its unbroken stretches, and the snapshots that they can begin with. Pure.
-// Danger avoided: a restore crosses a gap, or puts the writes of one history on the snapshot of another one with the same cluster ID.
+// The unbroken stretches of a history, and the snapshots that a restore of each can begin with. Pure.
+// Danger avoided: a restore puts the writes of one timeline on the snapshot of another one with the same cluster ID.
 import { milliseconds } from '../../values/time.ts';
 import type { Manifest } from '../task.ts';
-import { partName, type Part, type Span, type Void } from './names.ts';
-import type { Cause } from './record-task.ts';
+import { branchesOf } from './branches.ts';
+import type { Span, Void } from './names.ts';
 import type { Run } from './runs.ts';
+import { contains, widen } from './spans.ts';
+import { inTimelines, type PlacedBranch, type Timeline } from './timelines.ts';
 
 export interface Snapshot {
   readonly manifestName: string;
@@ -13,75 +15,55 @@ export interface Snapshot {
 
 /** What the store has. */
 export interface Listing {
-  /** The oldest first. */
   readonly runs: readonly Run[];
   readonly voids: readonly Void[];
-  /** Those that the folder of the cluster lists as whole, and that were not taken of a corrupt cluster. */
+  /** Those that the folder of the cluster lists as whole, and that were not taken of a corrupt cluster. The newest first. */
   readonly snapshots: readonly Snapshot[];
+  /** By the clock of the reader. */
+  readonly now: number;
 }
 
 export interface Base extends Snapshot {
   readonly revision: bigint;
-  /** The first moment that it can restore. */
+  /** The index of the clock period in which the recorder reached this revision. */
+  readonly period: number;
+  /** The first time that it can restore in that period. */
   readonly from: number;
 }
 
-export interface Stretch {
-  readonly part: Part;
-  /** Why it does not continue the stretch before. */
-  readonly cause: Cause;
-  readonly runs: readonly Run[];
-  /** The revision before its first entry, and after its last one. */
-  readonly after: bigint;
-  readonly last: bigint;
-  readonly until: number;
+export interface Stretch extends PlacedBranch {
   /** The oldest first. Without one, nothing of this stretch can be restored. */
   readonly bases: readonly Base[];
-  /** A snapshot that begins at this time or later is a base, as soon as the stretch has passed the end of the snapshot. */
-  readonly basesSince: number;
-  readonly late: readonly Span[];
+  /** From the earliest to the latest time of its segments. A snapshot within these times is a base. */
+  readonly times: Span;
 }
 
-/** The oldest first. */
-export function stretchesOf({ runs, voids, snapshots }: Listing): readonly Stretch[] {
-  const chains: { readonly cause: Cause; readonly first: Run; readonly runs: Run[] }[] = [];
-  let previous: Run | undefined;
-  for (const run of runs) {
-    const cause = breakBetween(previous, run, voids);
-    previous = run;
-    if (isVoid(run, voids)) continue;
-    if (cause === undefined) chains.at(-1)?.runs.push(run);
-    else chains.push({ cause, first: run, runs: [run] });
-  }
-  const trusted = snapshots.filter(({ manifest }) => !voids.some((each) => isOfVoid(manifest, each)));
-  return chains.map(({ cause, first, runs }) => {
-    const { last, time: until } = (runs.at(-1) ?? first).end;
-    const bases = trusted.flatMap((snapshot) => baseOf(snapshot, first, runs, until));
-    return {
-      part: first.part,
-      cause,
-      runs,
-      after: first.after,
-      last,
-      until,
-      bases: bases.sort((a, b) => Number(a.revision - b.revision) || a.from - b.from),
-      basesSince: first.since,
-      late: joinSpans(runs.flatMap(({ late }) => late ?? [])),
-    };
+/** The last one has the newest writes. */
+export function stretchesOf(listing: Listing): readonly Stretch[] {
+  const all = inTimelines(branchesOf(listing.runs, listing.voids), listing.now).map((branch) => ({
+    ...branch,
+    times: timesOf(branch.runs),
+  }));
+  const byTimeline = Map.groupBy(trustedSnapshots(listing), ({ manifest }) => timelineOf(manifest, all));
+  return all.map((stretch) => {
+    const bases = (byTimeline.get(stretch.timeline) ?? []).flatMap((snapshot) => baseOf(snapshot, stretch));
+    return { ...stretch, bases: bases.sort((a, b) => Number(a.revision - b.revision) || a.from - b.from) };
   });
 }
 
-function breakBetween(previous: Run | undefined, run: Run, voids: readonly Void[]): Cause | undefined {
-  if (previous !== undefined && isVoid(previous, voids)) return 'MemberDiverged';
-  if (previous === undefined || partName(previous.part) !== partName(run.part)) return run.part.cause;
-  return run.before === previous.end.hash ? undefined : 'SegmentMissing';
+/** The same stretches for a reader who can use only some of the snapshots. */
+export const withBases = (stretches: readonly Stretch[], isUsable: (base: Base) => boolean): readonly Stretch[] =>
+  stretches.map((stretch) => ({ ...stretch, bases: stretch.bases.filter(isUsable) }));
+
+/** The first time that a base can restore in a clock period. The times of earlier periods say nothing about it. */
+export function firstTimeOf({ period, from, manifest }: Base, inPeriod: number): number {
+  if (period === inPeriod) return from;
+  return period < inPeriod ? milliseconds(manifest.completionTime) : Infinity;
 }
 
-const isVoid = ({ part, since, end }: Run, voids: readonly Void[]): boolean =>
-  voids.some(
-    ({ clusterID, id, equalRevision, time }) =>
-      clusterID === part.clusterID && id === end.member && end.last > BigInt(equalRevision) && since <= time,
-  );
+/** Without those of a member that had other data than most voters. */
+export const trustedSnapshots = ({ snapshots, voids }: Listing): readonly Snapshot[] =>
+  snapshots.filter(({ manifest }) => !voids.some((each) => isOfVoid(manifest, each)));
 
 const isOfVoid = ({ cluster, member, revision, startTime }: Manifest, each: Void): boolean =>
   cluster.id === each.clusterID &&
@@ -89,62 +71,48 @@ const isOfVoid = ({ cluster, member, revision, startTime }: Manifest, each: Void
   BigInt(revision) > BigInt(each.equalRevision) &&
   milliseconds(startTime) <= each.time;
 
+const timesOf = (runs: readonly Run[]): Span => ({
+  from: runs.reduce((time, { since }) => Math.min(time, since), Infinity),
+  until: runs.reduce((time, { end }) => Math.max(time, end.time), 0),
+});
+
+type WithoutBases = Omit<Stretch, 'bases'>;
+
 /** The times of a manifest have whole seconds. */
 const beganSince = ({ startTime }: Manifest, time: number): boolean =>
   milliseconds(startTime) >= Math.floor(time / 1000) * 1000;
 
-/** Revisions decide. Times only exclude: a snapshot from before or after the part can be of another history with the same revisions. */
-function baseOf(snapshot: Snapshot, first: Run, runs: readonly Run[], until: number): readonly Base[] {
+const beganWithin = (manifest: Manifest, { part, times }: WithoutBases): boolean =>
+  manifest.cluster.id === part.clusterID &&
+  beganSince(manifest, Math.min(part.begin, times.from)) &&
+  milliseconds(manifest.startTime) <= times.until;
+
+/** Only the time tells, because timelines of one cluster ID have the same revisions. Undefined: none has this time, or several do. */
+function timelineOf(manifest: Manifest, all: readonly WithoutBases[]): Timeline | undefined {
+  const possible = all.filter((stretch) => beganWithin(manifest, stretch));
+  const start = milliseconds(manifest.startTime);
+  const observing = ({ periods }: WithoutBases): boolean =>
+    periods.some(({ observed }) => observed.some((span) => contains(widen(span, 1000), start)));
+  return onlyTimeline(possible) ?? onlyTimeline(possible.filter(observing));
+}
+
+function onlyTimeline([first, ...others]: readonly WithoutBases[]): Timeline | undefined {
+  return others.every(({ timeline }) => timeline === first?.timeline) ? first?.timeline : undefined;
+}
+
+/** Revisions decide. Times only exclude. */
+function baseOf(snapshot: Snapshot, stretch: WithoutBases): readonly Base[] {
   const { manifest } = snapshot;
-  const [revision, completed] = [BigInt(manifest.revision), milliseconds(manifest.completionTime)];
-  const isOfPart =
-    manifest.cluster.id === first.part.clusterID && beganSince(manifest, first.part.begin) && completed <= until;
+  const { after, times, periods } = stretch;
+  const revision = BigInt(manifest.revision);
+  const completed = milliseconds(manifest.completionTime);
   // A segment before this stretch can have a user or a lease of the same revision, which came after the snapshot.
-  const lacksNothing = revision > first.after || (revision === first.after && beganSince(manifest, first.since));
-  const reached = isOfPart && lacksNothing ? runs.find(({ end }) => end.last >= revision) : undefined;
+  const lacksNothing = revision > after || (revision === after && beganSince(manifest, times.from));
+  if (!lacksNothing || !beganWithin(manifest, stretch) || completed > times.until) return [];
+  const reaches = ({ end }: Run): boolean => end.last >= revision;
+  const period = periods.findIndex(({ runs }) => runs.some(reaches));
+  const reached = periods[period]?.runs.find(reaches);
   if (reached === undefined) return [];
   const time = reached.after >= revision ? reached.since : reached.end.time;
-  return [{ ...snapshot, revision, from: Math.max(completed, time) }];
+  return [{ ...snapshot, revision, period, from: Math.max(completed, time) }];
 }
-
-function joinSpans(spans: readonly Span[]): readonly Span[] {
-  const joined: Span[] = [];
-  for (const span of spans) {
-    const last = joined.at(-1);
-    if (last === undefined || span.from > last.until) joined.push(span);
-    else joined[joined.length - 1] = { from: last.from, until: Math.max(last.until, span.until) };
-  }
-  return joined;
-}
-
-/** The moments that a stretch can restore. Undefined without a base. */
-export const spanOf = ({ bases, until }: Stretch): Span | undefined =>
-  bases.length === 0 ? undefined : { from: Math.min(...bases.map(({ from }) => from)), until };
-
-export interface Overview {
-  /** Absent if nothing can be restored. */
-  readonly span?: Span;
-  /** The last one has no end if the newest stretch has no base. */
-  readonly interruptions: readonly { readonly from: number; readonly until?: number; readonly cause: Cause }[];
-  readonly late: readonly Span[];
-}
-
-export function overviewOf(stretches: readonly Stretch[]): Overview {
-  const interruptions: Overview['interruptions'][number][] = [];
-  let span: Span | undefined;
-  let cause: Cause | undefined;
-  for (const stretch of stretches) {
-    cause ??= stretch.cause;
-    const own = spanOf(stretch);
-    if (own === undefined) continue;
-    if (span !== undefined) interruptions.push({ from: span.until, until: Math.max(own.from, span.until), cause });
-    span = { from: span?.from ?? own.from, until: own.until };
-    cause = undefined;
-  }
-  if (span === undefined) return { interruptions, late: [] };
-  if (cause !== undefined) interruptions.push({ from: span.until, cause });
-  return { span, interruptions, late: stretches.flatMap(lateOf) };
-}
-
-const lateOf = (stretch: Stretch): readonly Span[] =>
-  stretch.late.filter(({ until }) => until > (spanOf(stretch)?.from ?? Infinity));

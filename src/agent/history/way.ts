@@ -1,7 +1,11 @@
 // The way to one moment of a history: a base, and the stretch behind it. Pure.
 // Danger avoided: a restore brings another moment than the one that was asked for, and nobody notices.
 import type { Span } from './names.ts';
-import { spanOf, type Base, type Stretch } from './stretches.ts';
+import { overviewOf } from './overview.ts';
+import { recoveryWindows } from './recovery-windows.ts';
+import { contains, overlap, widen } from './spans.ts';
+import { firstTimeOf, type Base, type Stretch } from './stretches.ts';
+import { recencyOf, type Timeline } from './timelines.ts';
 
 export type Moment =
   | { readonly target: 'Newest' }
@@ -24,43 +28,93 @@ export interface Nearest {
 export type NoWay =
   /** Before the history, in an interruption, or after the history. Without both sides, nothing can be restored. */
   | { readonly kind: 'Outside'; readonly before?: Nearest; readonly after?: Nearest }
-  /** The recorder was behind, so only a revision can name a moment in this span. */
+  /** The recorder was behind, or its clock was wrong. So only a revision can name a moment in this span. */
   | { readonly kind: 'Late'; readonly span: Span }
-  /** Several histories have this moment. */
-  | { readonly kind: 'Unclear'; readonly stretches: readonly Stretch[] };
+  /** Several timelines have this moment. */
+  | { readonly kind: 'Unclear'; readonly timelines: readonly Timeline[] };
 
 /** `Newest` is the end of the last stretch with a base. A snapshot can be newer than that, and the cluster can be a new and empty one. */
 export function wayTo(all: readonly Stretch[], moment: Moment): Way | NoWay {
-  const stretches = all.filter(({ bases }) => bases.length > 0);
-  const candidates = moment.target === 'Newest' ? stretches.slice(-1) : stretches;
-  const ways = candidates.flatMap((stretch): readonly Way[] => {
-    const base = isAfter(moment, endOf(stretch)) ? undefined : stretch.bases.findLast((each) => isBase(each, moment));
-    return base === undefined ? [] : [{ kind: 'Way', base, stretch, moment }];
-  });
-  const [way] = ways;
-  if (way === undefined) return outside(stretches, moment);
-  if (ways.length > 1) return { kind: 'Unclear', stretches: ways.map(({ stretch }) => stretch) };
-  const span = way.stretch.late.find(
-    ({ from, until }) => moment.target === 'Time' && from < moment.time && moment.time < until,
+  if (moment.target === 'Newest') return toNewest(all);
+  return moment.target === 'Time' ? toTime(all, moment.time) : toRevision(all, moment.revision);
+}
+
+const timelinesOf = (stretches: readonly Stretch[]): readonly Timeline[] => [
+  ...new Set(stretches.map(({ timeline }) => timeline)),
+];
+
+function toNewest(all: readonly Stretch[]): Way | NoWay {
+  const stretch = all.findLast(({ bases }) => bases.length > 0);
+  const base = stretch?.bases.at(-1);
+  if (stretch === undefined || base === undefined) return { kind: 'Outside' };
+  const rivals = all.filter((other) => isRival(other, stretch));
+  if (rivals.length > 0) return { kind: 'Unclear', timelines: timelinesOf([...rivals, stretch]) };
+  return { kind: 'Way', base, stretch, moment: { target: 'Newest' } };
+}
+
+/** Whether the other stretch is possibly the one with the newest data. */
+function isRival(other: Stretch, newest: Stretch): boolean {
+  const theirs = other.timeline;
+  const ours = newest.timeline;
+  // Revisions went back, and the segments that said so are gone.
+  if (theirs === ours) return other.bases.length > 0 && other.since > newest.times.until;
+  if (theirs.clusterID !== ours.clusterID) return overlap(widen(theirs, -1), ours);
+  const endedMeanwhile = contains({ from: ours.begin, until: recencyOf(ours) }, recencyOf(theirs));
+  return endedMeanwhile && (theirs.begin > ours.begin || theirs.last > ours.last);
+}
+
+function toTime(all: readonly Stretch[], time: number): Way | NoWay {
+  const windows = recoveryWindows(all);
+  const window = windows.findLast((each) => contains(each, time));
+  const base = window?.stretch.bases.findLast((each) => firstTimeOf(each, window.period) <= time);
+  if (window !== undefined && base !== undefined)
+    return { kind: 'Way', base, stretch: window.stretch, moment: { target: 'Time', time } };
+  const timelines = timelinesOf(all).filter((timeline) => contains(timeline, time));
+  if (timelines.length > 1) return { kind: 'Unclear', timelines };
+  const span = overviewOf(all, windows).late.find((each) => contains(each, time));
+  if (span !== undefined) return { kind: 'Late', span };
+  const { starts, ends } = edgesOf(all);
+  return outside(
+    ends.findLast((end) => end.time < time),
+    starts.find((start) => start.time > time),
   );
-  return span === undefined ? way : { kind: 'Late', span };
 }
 
-const endOf = ({ until, last }: Stretch): Nearest => ({ time: until, revision: last });
+function toRevision(all: readonly Stretch[], revision: bigint): Way | NoWay {
+  const isEarlyEnough = (base: Base): boolean => base.revision <= revision;
+  const reaching = all.filter(({ last }) => last >= revision);
+  const stretch = reaching.findLast(({ bases }) => bases.some(isEarlyEnough));
+  const base = stretch?.bases.findLast(isEarlyEnough);
+  if (stretch === undefined || base === undefined) {
+    const { starts, ends } = edgesOf(all);
+    return outside(
+      ends.findLast((end) => end.revision < revision),
+      starts.find((start) => start.revision > revision),
+    );
+  }
+  const timelines = timelinesOf(reaching.filter(({ after, bases }) => after < revision || bases.some(isEarlyEnough)));
+  if (timelines.length > 1) return { kind: 'Unclear', timelines };
+  return { kind: 'Way', base, stretch, moment: { target: 'Revision', revision } };
+}
 
-const startOf = (stretch: Stretch): Nearest => ({
-  time: spanOf(stretch)?.from ?? stretch.until,
-  revision: stretch.bases[0]?.revision ?? stretch.last,
+/** The first and the last time and revision that each stretch can restore, the oldest first. */
+export function edgesOf(all: readonly Stretch[]): Readonly<Record<'starts' | 'ends', readonly Nearest[]>> {
+  const byStretch = [...Map.groupBy(recoveryWindows(all), ({ stretch }) => stretch)];
+  const starts = byStretch.map(([{ bases, last }, windows]) => ({
+    time: Math.min(...windows.map(({ from }) => from)),
+    revision: bases[0]?.revision ?? last,
+  }));
+  const ends = byStretch.map(([{ last }, windows]) => ({
+    time: Math.max(...windows.map(({ until }) => until)),
+    revision: last,
+  }));
+  return { starts: starts.sort(byTime), ends: ends.sort(byTime) };
+}
+
+const byTime = (a: Nearest, b: Nearest): number => a.time - b.time;
+
+const outside = (before: Nearest | undefined, after: Nearest | undefined): NoWay => ({
+  kind: 'Outside',
+  ...(before === undefined ? {} : { before }),
+  ...(after === undefined ? {} : { after }),
 });
-
-const isAfter = (moment: Moment, { time, revision }: Nearest): boolean =>
-  moment.target === 'Time' ? moment.time > time : moment.target === 'Revision' && moment.revision > revision;
-
-const isBase = ({ from, revision }: Base, moment: Moment): boolean =>
-  moment.target === 'Time' ? from <= moment.time : moment.target === 'Newest' || revision <= moment.revision;
-
-function outside(stretches: readonly Stretch[], moment: Moment): NoWay {
-  const before = stretches.map(endOf).findLast((end) => isAfter(moment, end));
-  const after = stretches.map(startOf).find((start) => !isAfter(moment, start));
-  return { kind: 'Outside', ...(before === undefined ? {} : { before }), ...(after === undefined ? {} : { after }) };
-}

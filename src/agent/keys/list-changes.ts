@@ -24,24 +24,33 @@ export async function listChanges(task: ListChangesTask, tools: KeysTools): Prom
   if (first === undefined || last === undefined)
     throw new Failure('MomentNotCovered', 'The store has no history of this cluster yet.');
   const found: Item[] = [];
-  for (const hour of stretches.flatMap(hoursOf).toReversed()) {
+  for (const hour of stretches.flatMap((stretch, at) => hoursOf(stretch, stretches.slice(at + 1))).toReversed()) {
     if (found.length > most) break;
     found.push(...(await changesOf(shelf, hour, task, tools)).toReversed());
   }
   const [items, hasOlder] = [found.slice(0, most), found.length > most];
-  const from = (hasOlder ? items.at(-1)?.time : undefined) ?? rfc3339(first.basesSince);
-  const until = rfc3339(Math.min(last.until, latestOf(task)));
+  const from = (hasOlder ? items.at(-1)?.time : undefined) ?? rfc3339(first.timeline.from);
+  const until = rfc3339(Math.min(last.timeline.until, latestOf(task)));
   return { ok: true, changes: { from, until, items, ...(hasOlder ? { hasOlder } : {}) } };
 }
 
 const latestOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : milliseconds(time));
 
-const hoursOf = (stretch: Stretch): readonly Stretch[] =>
-  [...Map.groupBy(stretch.runs, hourFolder).values()].map((runs) => ({
-    ...stretch,
-    runs,
-    after: runs[0]?.after ?? stretch.after,
-  }));
+/** A stretch ends where one of its timeline begins that reaches further, so no change is listed twice. */
+function hoursOf(stretch: Stretch, later: readonly Stretch[]): readonly Stretch[] {
+  const last = later
+    .filter(({ timeline }) => timeline === stretch.timeline)
+    .reduce((lowest, { after }) => (after < lowest ? after : lowest), stretch.last);
+  return stretch.periods.flatMap((period) => {
+    const needed = period.runs.filter(({ after }) => after < last);
+    return [...Map.groupBy(needed, hourFolder).values()].map((runs) => ({
+      ...stretch,
+      periods: [{ ...period, runs }],
+      after: runs[0]?.after ?? stretch.after,
+      last,
+    }));
+  });
+}
 
 /** The oldest first, and one more than the answer takes. */
 async function changesOf(shelf: Shelf, stretch: Stretch, task: ListChangesTask, tools: KeysTools) {
@@ -49,7 +58,10 @@ async function changesOf(shelf: Shelf, stretch: Stretch, task: ListChangesTask, 
   const counts = ({ time, revision }: Entry) => time <= latestOf(task) && revision <= (task.revision ?? Infinity);
   const reading = { stretch, after: stretch.after, identities: tools.identities };
   let found: readonly Item[] = [];
-  for await (const entries of entriesOf(shelf, { ...reading, moment: { target: 'Newest' } })) {
+  for await (const entries of entriesOf(shelf, {
+    ...reading,
+    moment: { target: 'Revision', revision: stretch.last },
+  })) {
     tools.stopping.throwIfAborted();
     const items = entries.filter(counts).flatMap((entry) => range.changesIn(entry).map((each) => itemOf(entry, each)));
     found = [...found, ...items].slice(-most - 1);

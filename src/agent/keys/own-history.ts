@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clockSlackMs, milliseconds } from '../../values/time.ts';
 import { download, type FetchTools } from '../download.ts';
-import { Failure } from '../failure.ts';
+import { correctedTime } from '../history/clock-periods.ts';
 import { entriesOf } from '../history/reader.ts';
 import { Shelf } from '../history/shelf.ts';
-import { stretchesOf, type Base, type Listing } from '../history/stretches.ts';
-import type { Way } from '../history/way.ts';
+import { stretchesOf, type Listing } from '../history/stretches.ts';
 import { choose, future, isLaterThanAsked } from '../replay/choose.ts';
 import type { Target } from '../replay/replay-task.ts';
+import { withUsableBase } from '../replay/usable-base.ts';
 import { changesInBase } from './base-changes.ts';
 import type { KeyRange } from './key-range.ts';
 import type { OfHistory, RestoreKeysTask } from './keys-task.ts';
@@ -26,7 +26,12 @@ export const shelfOf = ({ destination, cluster }: OfHistory, { store }: KeysTool
 /** Danger avoided: the keys of an earlier EtcdCluster with the same name come back. */
 export async function ownListing(shelf: Shelf, { cluster, earlierIDs }: OfHistory): Promise<Listing> {
   const listing = await shelf.listing();
-  return { ...listing, runs: listing.runs.filter(({ part }) => [cluster.id, ...earlierIDs].includes(part.clusterID)) };
+  const own = [cluster.id, ...earlierIDs];
+  return {
+    ...listing,
+    runs: listing.runs.filter(({ part }) => own.includes(part.clusterID)),
+    snapshots: listing.snapshots.filter(({ manifest }) => own.includes(manifest.cluster.id)),
+  };
 }
 
 /** The recorder of a cluster without writes stores only once a minute that time has passed. */
@@ -53,27 +58,18 @@ export async function readMoment(task: RestoreKeysTask, range: KeyRange, old: Ol
   const { way } = choose(await listingWith(shelf, task, moment, tools), { ...moment, askedTime, copy: folder });
   if (way === undefined) throw new Error('a moment has no way');
   const path = join(folder, 'base');
-  const base = await downloadBase(way, way.base, path, tools);
+  const { base } = await withUsableBase(way, async (each) => {
+    await rm(path, { force: true });
+    await download(each, path, tools);
+  });
   for await (const changes of changesInBase(path, range)) old.apply(changes);
   await rm(path);
+  let last = { revision: base.revision, time: 0 };
   for await (const entries of entriesOf(shelf, { ...way, after: base.revision, identities: tools.identities })) {
     tools.stopping.throwIfAborted();
-    const last = entries.findLast(({ kind }) => kind === 'Transaction');
-    if (isLaterThanAsked(last?.time ?? 0, askedTime)) throw future([way.stretch]);
+    last = entries.findLast(({ kind }) => kind === 'Transaction') ?? last;
     old.apply(entries.flatMap((entry) => range.changesIn(entry)));
   }
-}
-
-/** An older base leads to the same moment, so a damaged one only costs time. */
-async function downloadBase(way: Way, base: Base, path: string, tools: KeysTools): Promise<Base> {
-  await rm(path, { force: true });
-  try {
-    await download(base, path, tools);
-    return base;
-  } catch (error) {
-    const older = way.stretch.bases[way.stretch.bases.indexOf(base) - 1];
-    const isLost = error instanceof Failure && ['SnapshotDamaged', 'SnapshotNotFound'].includes(error.reason);
-    if (!isLost || older === undefined) throw error;
-    return downloadBase(way, older, path, tools);
-  }
+  const written = correctedTime(way.stretch.periods, last.revision, last.time, tools.now());
+  if (isLaterThanAsked(written, askedTime)) throw future([way.stretch]);
 }

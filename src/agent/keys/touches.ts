@@ -63,8 +63,9 @@ export class Touches {
   async #readHistory(): Promise<void> {
     const { task, tools, range, old } = this.#site;
     const shelf = shelfOf(task, tools);
-    const stretch = stretchesOf(await ownListing(shelf, task)).at(-1);
-    if (stretch?.part.clusterID !== task.cluster.id || stretch.after > this.#heard) return;
+    const own = stretchesOf(await ownListing(shelf, task)).filter(({ part }) => part.clusterID === task.cluster.id);
+    const stretch = own.findLast(({ timeline, after }) => timeline === own.at(-1)?.timeline && after <= this.#heard);
+    if (stretch === undefined) return;
     const reading = { stretch, after: this.#heard, identities: tools.identities };
     for await (const entries of entriesOf(shelf, { ...reading, moment: { target: 'Newest' } })) {
       for (const { key } of entries.flatMap((entry) => range.changesIn(entry))) old.touch(key);

@@ -1,9 +1,9 @@
 // Which history a restore follows, from which snapshot, and why it refuses a moment. The status has room for about 140 characters. Pure.
 // Danger avoided: a restore brings another moment or another history than the one that was asked for, and nobody notices.
-import { clockSlackMs, milliseconds, rfc3339 } from '../../values/time.ts';
+import { clockSlackMs, milliseconds, rfc3339, whyNoTime } from '../../values/time.ts';
 import { Failure } from '../failure.ts';
-import { stretchesOf, type Listing, type Snapshot, type Stretch } from '../history/stretches.ts';
-import { wayTo, type Moment, type Nearest, type NoWay, type Way } from '../history/way.ts';
+import { stretchesOf, trustedSnapshots, type Listing, type Snapshot, type Stretch } from '../history/stretches.ts';
+import { edgesOf, wayTo, type Moment, type Nearest, type NoWay, type Way } from '../history/way.ts';
 import { withMoreHistory } from '../wanted.ts';
 import type { Replay, Target } from './replay-task.ts';
 
@@ -27,32 +27,36 @@ function forTrial(stretches: readonly Stretch[], trialMs: number): Choice {
   return { snapshot: base, way: { ...way, base } };
 }
 
-function forRestore(listing: Listing, replay: Replay, named: Snapshot | undefined): Choice {
+function forRestore(all: Listing, replay: Replay, named: Snapshot | undefined): Choice {
   const own = replay.ofAnyCluster === true ? undefined : named;
-  const isMeant = (clusterID: string): boolean => clusterID === (own?.manifest.cluster.id ?? clusterID);
-  const ofCluster = stretchesOf(listing).filter(({ part }) => isMeant(part.clusterID));
-  const stretches = replay.orLess === true && replay.target === 'Newest' ? ofCluster : lineOf(ofCluster, own);
+  const listing = own === undefined ? all : ofClusterID(all, own.manifest.cluster.id);
+  const ofCluster = stretchesOf(listing);
+  const stretches = replay.orLess === true && replay.target === 'Newest' ? ofCluster : timelineOf(ofCluster, own);
   const way = wayTo(stretches, momentOf(replay));
   if (way.kind !== 'Way') return withoutWay(whyNot(way, stretches), replay, named);
   if (isAfterAsked(replay)) throw future(stretches);
   if (replay.target !== 'Newest') return { snapshot: way.base, way };
-  const snapshots = listing.snapshots.filter(({ manifest }) => isMeant(manifest.cluster.id));
-  const ofLine = stretches.at(-1) === ofCluster.at(-1) ? snapshots : [];
-  return newest(way, stretches, ofLine, replay);
+  return newest(way, stretches, stretches.at(-1) === ofCluster.at(-1) ? trustedSnapshots(listing) : [], replay);
 }
+
+const ofClusterID = (listing: Listing, id: string): Listing => ({
+  ...listing,
+  runs: listing.runs.filter(({ part }) => part.clusterID === id),
+  snapshots: listing.snapshots.filter(({ manifest }) => manifest.cluster.id === id),
+});
 
 function momentOf(asked: Target): Moment {
-  if (asked.target === 'Time') return { target: 'Time', time: milliseconds(asked.time) };
-  return asked.target === 'Newest' ? { target: 'Newest' } : { target: 'Revision', revision: BigInt(asked.revision) };
+  if (asked.target === 'Newest') return { target: 'Newest' };
+  if (asked.target === 'Revision') return { target: 'Revision', revision: BigInt(asked.revision) };
+  const unreadable = whyNoTime(asked.time);
+  if (unreadable !== undefined) throw notCovered(unreadable);
+  return { target: 'Time', time: milliseconds(asked.time) };
 }
 
-/** One cluster ID has two histories after its volumes went back in time. A snapshot belongs to one of them. */
-function lineOf(stretches: readonly Stretch[], named: Snapshot | undefined): readonly Stretch[] {
-  const at = stretches.findIndex(({ bases }) => bases.some((base) => base.manifestName === named?.manifestName));
-  if (at < 0) return stretches;
-  const begin = stretches.findLastIndex(({ cause }, index) => index <= at && cause === 'Diverged');
-  const end = stretches.findIndex(({ cause }, index) => index > at && cause === 'Diverged');
-  return stretches.slice(Math.max(begin, 0), end < 0 ? undefined : end);
+/** One cluster ID has two timelines after its volumes went back in time. A snapshot belongs to one of them. */
+function timelineOf(stretches: readonly Stretch[], named: Snapshot | undefined): readonly Stretch[] {
+  const own = stretches.find(({ bases }) => bases.some((base) => base.manifestName === named?.manifestName));
+  return own === undefined ? stretches : stretches.filter(({ timeline }) => timeline === own.timeline);
 }
 
 function withoutWay(why: Failure, { orLess }: Replay, named: Snapshot | undefined): Choice {
@@ -62,16 +66,19 @@ function withoutWay(why: Failure, { orLess }: Replay, named: Snapshot | undefine
 
 /** The history can end before a snapshot, and its newest writes can lack one. */
 function newest(way: Way, stretches: readonly Stretch[], snapshots: readonly Snapshot[], { orLess }: Replay): Choice {
-  const { part, last, until } = way.stretch;
+  const { part, last, timeline } = way.stretch;
+  // In one timeline the revision tells what is later. The clock of the recorder can be ahead.
   const isLater = ({ manifest: { cluster, revision, completionTime } }: Snapshot): boolean =>
-    milliseconds(completionTime) + 1000 > until && (cluster.id !== part.clusterID || BigInt(revision) > last);
+    cluster.id === part.clusterID
+      ? milliseconds(completionTime) + 1000 > Math.min(timeline.from, timeline.until) && BigInt(revision) > last
+      : milliseconds(completionTime) + 1000 > timeline.until;
   const later = snapshots.find(isLater);
   const [clusterID, revision] = [later?.manifest.cluster.id ?? part.clusterID, later?.manifest.revision ?? last];
   refuseDoubtful({ clusterID, revision: String(revision) }, stretches);
   const end = inWords(endOf(way.stretch));
   if (later !== undefined)
     return { snapshot: later, warning: `Only the snapshot was restored: the history ends earlier, at ${end}.` };
-  if (stretches.at(-1)?.last === last) return { snapshot: way.base, way };
+  if (stretches.at(-1)?.timeline === timeline && timeline.last === last) return { snapshot: way.base, way };
   const gap = `The history is interrupted after ${end}, and later writes have no snapshot`;
   if (orLess !== true) throw notCovered(`${gap}. Set \`target\` to Revision`);
   return { snapshot: way.base, way, warning: `${gap}, so they are lost.` };
@@ -98,12 +105,12 @@ export const future = (stretches: readonly Stretch[]): Failure =>
 
 function whyNot(noWay: NoWay, stretches: readonly Stretch[]): Failure {
   if (noWay.kind === 'Unclear') {
-    const ends = noWay.stretches.slice(-2).map(({ until }) => rfc3339(until));
+    const ends = noWay.timelines.slice(-2).map(({ until }) => rfc3339(until));
     return new Failure('SnapshotUnclear', `Several histories have this moment. They end at ${ends.join(' and ')}.`);
   }
   if (noWay.kind === 'Late') {
     const span = `from ${rfc3339(noWay.span.from)} to ${rfc3339(roundedUp(noWay.span.until))}`;
-    return notCovered(`The recorder was late ${span}. Choose another \`time\`, or set \`target\` to Revision`);
+    return notCovered(`The recorder was late or had a wrong clock ${span}. Use another time, or \`target: Revision\``);
   }
   const { before, after } = noWay;
   return before === undefined || after === undefined
@@ -114,11 +121,14 @@ function whyNot(noWay: NoWay, stretches: readonly Stretch[]): Failure {
 function rangeOf(stretches: readonly Stretch[]): string {
   if (stretches.length === 0)
     return 'The store has no history beside the snapshots. Without `target`, a snapshot is enough';
-  const usable = stretches.filter(({ bases }) => bases.length > 0);
-  const [first, last] = [usable[0]?.bases[0], usable.at(-1)];
-  if (first === undefined || last === undefined) return 'The history has no whole snapshot to begin with';
-  const from = beginning({ time: first.from, revision: first.revision });
-  return `The history reaches only from ${inWords(from)} to ${inWords(endOf(last))}`;
+  const { starts, ends } = edgesOf(stretches);
+  const [first] = starts;
+  const last = ends.at(-1);
+  if (first !== undefined && last !== undefined)
+    return `The history reaches only from ${inWords(beginning(first))} to ${inWords(last)}`;
+  const based = stretches.findLast(({ bases }) => bases.length > 0);
+  if (based === undefined) return 'The history has no whole snapshot to begin with';
+  return `The history has no reliable times. Set \`target\` to Revision, from ${based.bases[0]?.revision} to ${based.last}`;
 }
 
 const notCovered = (words: string): Failure => new Failure('MomentNotCovered', `${words}.`);

@@ -22,6 +22,7 @@ import { choose, type Choice } from './choose.ts';
 import { listingFor } from './last-minute.ts';
 import { newerThan } from './passwords.ts';
 import type { Replay } from './replay-task.ts';
+import { withUsableBase } from './usable-base.ts';
 
 /** What one container leaves for the next one. */
 export interface Route extends Choice {
@@ -69,21 +70,20 @@ async function withSuccessor(shelf: Shelf, { target, orLess, trialMs }: Replay, 
 const givenIn = async ({ manifest }: FetchTask, store: Store): Promise<Snapshot | undefined> =>
   manifest === undefined ? undefined : { manifestName: manifest, manifest: await readManifest(manifest, store) };
 
-/** An older base of the same stretch leads to the same moment. So a damaged one only costs time. */
 async function downloadBase(task: FetchTask, choice: Choice, tools: FetchTools): Promise<Choice> {
-  const { snapshot, way } = choice;
+  if (choice.way === undefined) {
+    await downloadSnapshot(task, choice.snapshot, tools);
+    return choice;
+  }
+  const way = await withUsableBase(choice.way, (base) => downloadSnapshot(task, base, tools));
+  return { ...choice, snapshot: way.base, way };
+}
+
+async function downloadSnapshot(task: FetchTask, snapshot: Snapshot, tools: FetchTools): Promise<void> {
   // Authentication can be off at the moment. The task Replay knows.
   refuseUnfit(snapshot.manifest, { ...task, acceptsAuth: true });
   await emptyFolder(task.folder);
-  try {
-    await download(snapshot, restorePaths(task.folder).snapshot, tools);
-    return choice;
-  } catch (error) {
-    const base = way?.stretch.bases[way.stretch.bases.indexOf(way.base) - 1];
-    const isLost = error instanceof Failure && ['SnapshotDamaged', 'SnapshotNotFound'].includes(error.reason);
-    if (!isLost || way === undefined || base === undefined) throw error;
-    return downloadBase(task, { ...choice, snapshot: base, way: { ...way, base } }, tools);
-  }
+  await download(snapshot, restorePaths(task.folder).snapshot, tools);
 }
 
 /** The history is beside the snapshots, also after somebody has copied both to another place. */

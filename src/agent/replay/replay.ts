@@ -10,6 +10,7 @@ import { contentsOf } from '../database-contents.ts';
 import type { FetchTools } from '../download.ts';
 import { Failure } from '../failure.ts';
 import { hasAuth } from '../find-snapshot.ts';
+import { correctedTime } from '../history/clock-periods.ts';
 import { holdingsIn } from '../history/holdings.ts';
 import { entriesOf } from '../history/reader.ts';
 import { Requests } from '../history/requests.ts';
@@ -91,7 +92,8 @@ async function play(player: Player, route: WithWay, tools: ReplayTools): Promise
   }
   await player.close();
   if (moment.target !== 'Revision') return { time: rfc3339(moment.target === 'Time' ? moment.time : stretch.until) };
-  if (isLaterThanAsked(player.time ?? 0, replay.askedTime)) throw future([stretch]);
+  const written = correctedTime(stretch.periods, player.revision, player.time ?? 0, Date.now());
+  if (isLaterThanAsked(written, replay.askedTime)) throw future([stretch]);
   return { time: rfc3339(lastTime()) };
 }
 

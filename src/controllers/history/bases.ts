@@ -8,7 +8,7 @@ import { isStandby } from '../../crd/phases.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { milliseconds } from '../../values/time.ts';
-import { baseEveryMs, isBase, isBeside, mostTransactions, takenAt } from '../bases.ts';
+import { baseEveryMs, hasKeysOfHistory, isBase, isBeside, isUsableBase, mostTransactions, takenAt } from '../bases.ts';
 import type { ObservedHistory } from './observed.ts';
 import { ageOf, recorderOf, saidForSpec, saidOfCluster } from './recorder.ts';
 
@@ -45,7 +45,8 @@ export function isBaseDue(o: ObservedHistory): boolean {
 /** A snapshot of a schedule or of a person, which will probably be a base. */
 function isOnItsWay({ cluster }: ObservedHistory, snapshot: EtcdSnapshot): boolean {
   const { incompleteLocation: place, lastFailure } = snapshot.status ?? {};
-  return isOpen(snapshot) && lastFailure === undefined && place !== undefined && isBeside(cluster, place);
+  const isRunning = isOpen(snapshot) && lastFailure === undefined;
+  return isRunning && place !== undefined && isBeside(cluster, place) && hasKeysOfHistory(cluster, snapshot);
 }
 
 interface Need {
@@ -90,7 +91,7 @@ const wholeSeconds = (time: string): number => Math.floor(milliseconds(time) / 1
 function isMet(o: ObservedHistory, { since, isOfRecorder }: Need): boolean {
   const known = isOfRecorder && saidOfCluster(o)?.newestBase?.manifest;
   const ends = [...o.bases, ...o.others]
-    .filter((each) => exists(each) && isBase(o.cluster, each) && takenAt(each) >= since)
+    .filter((each) => exists(each) && isUsableBase(o.cluster, each) && takenAt(each) >= since)
     .filter(({ status }) => status?.clusterID === o.cluster.status?.clusterID && status?.location?.manifest !== known)
     .map(({ status }) => milliseconds(status?.completionTime ?? ''));
   if (ends.length === 0) return false;

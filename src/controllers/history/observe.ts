@@ -12,7 +12,7 @@ import { KubeError } from '../../errors.ts';
 import { orAbsent, orUnknown } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { claims, configMaps, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
-import { isRecord } from '../../values/same.ts';
+import { isRecord, same } from '../../values/same.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { parsed } from '../agent-answer.ts';
 import { sharingLabels } from '../agent-node.ts';
@@ -21,9 +21,11 @@ import { containerAtWork } from '../agent-state.ts';
 import { membersOf } from '../healthy-members.ts';
 import type { PassSources } from '../passes.ts';
 import { isBaseDue } from './bases.ts';
+import { clockSkewMs } from './clock-skew.ts';
+import { isMarkingDone } from './missing-data.ts';
 import type { Heard, ObservedHistory, StoreVolume } from './observed.ts';
 import { idOf } from './recorder-pod.ts';
-import { recorderOf } from './recorder.ts';
+import { recorderOf, saidForSpec } from './recorder.ts';
 import { trialLabels } from './trial-pod.ts';
 import { dueSchedule } from './trials.ts';
 import { neverReuse, type Reuse } from './watched-reads.ts';
@@ -40,6 +42,10 @@ interface Remembered {
   readonly heard: Heard | undefined;
   /** EtcdSnapshots that made a base needless, and when they were read. */
   readonly listed: Listed | undefined;
+  /** When the log was last read. */
+  readonly readAt: number | undefined;
+  /** The IDs of the stored snapshots with which the marks on all EtcdSnapshots agreed. */
+  readonly checkedIDs: readonly string[] | undefined;
 }
 
 interface Listed {
@@ -73,17 +79,24 @@ async function withRecorder(
 ): Promise<ObservedHistory> {
   const { uid } = idOf(objects.cluster);
   const before = last.get(key)?.uid === uid ? last.get(key) : undefined;
-  const o = withHeard({ ...objects, ...(await listen(kube, objects.cluster, recorderOf(objects))) }, before?.heard);
-  const listed = await othersOf(kube, o, before?.listed);
-  last.set(key, { uid, heard: o.heard, listed });
+  const read = await listen(kube, objects.cluster, recorderOf(objects));
+  const o = withHeard({ ...objects, ...read }, before);
+  const { listed, checkedIDs } = await withOthers(kube, o, before);
+  last.set(key, { uid, heard: o.heard, listed, checkedIDs, readAt: read.heard && o.now });
   const [member] = dueSchedule(o) === undefined ? [] : await membersOf(kube, o.cluster);
   return { ...o, others: listed?.others ?? [], ...(member && { member }) };
 }
 
 /** A new recorder needs a moment to read the store. Until then the words of the last one count, unless the new one has trouble. */
-function withHeard(o: ObservedHistory, earlier: Heard | undefined): ObservedHistory {
-  const { completeTime, trouble } = o.heard?.state ?? {};
-  return earlier !== undefined && completeTime === undefined && trouble === undefined ? { ...o, heard: earlier } : o;
+function withHeard(o: ObservedHistory, before: Remembered | undefined): ObservedHistory {
+  const { heard } = o;
+  const { heard: earlier, readAt } = before ?? {};
+  if (earlier === undefined) return o;
+  if (heard === undefined || (heard.state.completeTime ?? heard.state.trouble) === undefined)
+    return { ...o, heard: earlier };
+  if (heard.pod !== earlier.pod) return o;
+  const writtenAfter = heard.state.time === earlier.state.time ? earlier.writtenAfter : readAt;
+  return { ...o, heard: withoutUndefined<Heard>({ ...heard, writtenAfter }) };
 }
 
 async function objectsOf(
@@ -180,11 +193,29 @@ const runsFor = (cluster: EtcdCluster, pod: Pod): boolean =>
 
 const isLine = (value: object): value is HistoryLine => 'history' in value && isRecord(value.history);
 
-/** A namespace can have 10,000 EtcdSnapshots. So they are read only before a base, and a list that makes one needless counts for a while. */
-async function othersOf(kube: Kube, o: ObservedHistory, earlier: Listed | undefined): Promise<Listed | undefined> {
+/** A namespace can have 10,000 EtcdSnapshots. So they are read only before a base, or when the snapshots in the store change. */
+async function withOthers(
+  kube: Kube,
+  o: ObservedHistory,
+  before: Remembered | undefined,
+): Promise<Pick<Remembered, 'listed' | 'checkedIDs'>> {
+  const ids = saidForSpec(o)?.storedSnapshots?.ids;
+  const checkedIDs = before?.checkedIDs;
+  if (ids === undefined || clockSkewMs(o) !== undefined || same(ids, checkedIDs))
+    return { listed: await beforeBase(kube, o, before?.listed), checkedIDs };
+  const listed = await othersOf(kube, o);
+  return { listed, checkedIDs: isMarkingDone({ ...o, others: listed.others }) ? ids : undefined };
+}
+
+/** A list that makes a base needless counts for a while. */
+async function beforeBase(kube: Kube, o: ObservedHistory, earlier: Listed | undefined): Promise<Listed | undefined> {
   if (!isBaseDue(o)) return undefined;
   if (earlier !== undefined && o.now - earlier.at < 30_000 && !isBaseDue({ ...o, others: earlier.others }))
     return earlier;
+  return othersOf(kube, o);
+}
+
+async function othersOf(kube: Kube, o: ObservedHistory): Promise<Listed> {
   const { namespace = '', name } = o.cluster.metadata ?? {};
   const { items = [] } = (await orUnknown(kube.list(etcdSnapshots, { namespace, brief: briefSnapshot }))) ?? {};
   const isOther = ({ metadata, spec }: EtcdSnapshot): boolean =>

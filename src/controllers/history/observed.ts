@@ -26,7 +26,7 @@ export interface ObservedHistory {
   readonly volume?: StoreVolume;
   /** The EtcdSnapshots that the operator has created for this history. */
   readonly bases: readonly EtcdSnapshot[];
-  /** The other EtcdSnapshots of the cluster. Read only before the operator takes a base. */
+  /** The other EtcdSnapshots of the cluster. Read only before the operator takes a base, and when the snapshots in the store change. */
   readonly others: readonly EtcdSnapshot[];
   /** The schedules that ask for trials. Absent if the operator is not allowed to list schedules. */
   readonly schedules?: readonly EtcdSnapshotSchedule[];
@@ -42,6 +42,8 @@ export interface Heard {
   /** The etcd cluster that this Pod follows. */
   readonly clusterID: string;
   readonly state: HistoryState;
+  /** By the clock of the operator: when the log of this Pod still ended with an earlier line. */
+  readonly writtenAfter?: number;
 }
 
 export interface StoreVolume {

@@ -2,7 +2,7 @@
 // cannot do the same twice: a creation has a fixed name, and a deletion names the UID.
 import { historyNoteKey, historyNoteName, type HistoryNote } from '../../crd/history-note.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
-import { labels } from '../../crd/labels.ts';
+import { annotations, labels } from '../../crd/labels.ts';
 import { isInEndingNamespace, isRefusal, KubeError } from '../../errors.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
@@ -11,6 +11,7 @@ import type { HistoryFigures } from '../../process/history-metrics.ts';
 import { createOneOf } from '../agent-create.ts';
 import type { PassPorts } from '../passes.ts';
 import { baseSteps, type BaseStep } from './bases.ts';
+import { markSteps, type MarkStep } from './missing-data.ts';
 import { observeHistory, type HistorySources } from './observe.ts';
 import type { ObservedHistory } from './observed.ts';
 import { idOf, ownedBy } from './recorder-pod.ts';
@@ -42,9 +43,14 @@ export async function reconcileHistory(ports: HistoryPorts, key: string): Promis
   ports.later(key, nextPassMs);
 }
 
-type Step = RecorderStep | BaseStep | TrialStep;
+type Step = RecorderStep | BaseStep | MarkStep | TrialStep;
 
-const stepsOf = (o: ObservedHistory): readonly Step[] => [...recorderSteps(o), ...baseSteps(o), ...trialSteps(o)];
+const stepsOf = (o: ObservedHistory): readonly Step[] => [
+  ...recorderSteps(o),
+  ...baseSteps(o),
+  ...markSteps(o),
+  ...trialSteps(o),
+];
 
 /** Earlier answers are good enough for the note, whose write names the resourceVersion. */
 async function observeAgainToAct(
@@ -83,6 +89,10 @@ const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 function execute(kube: Kube, step: Step): Promise<unknown> {
   if (step.kind === 'CreateRecorder') return createOneOf(kube, step);
   if (step.kind === 'CreateTrial') return createOneOf(kube, step).catch(unlessCreated);
+  if (step.kind === 'MarkData') {
+    const metadata = { uid: uidOf(step.snapshot), annotations: { [annotations.dataMissing]: step.missingSince } };
+    return kube.patch(etcdSnapshots, at(step.snapshot), { metadata });
+  }
   if ('snapshot' in step) {
     const { kind, snapshot } = step;
     if (kind === 'CreateBase') return kube.create(etcdSnapshots, snapshot);
@@ -110,10 +120,10 @@ async function publish(ports: HistoryPorts, o: ObservedHistory, refused: Refusal
 /** With the labels of the cluster, so that its controller reads the ConfigMap together with the others. */
 function writeNote(kube: Kube, { cluster, published }: ObservedHistory, note: HistoryNote): Promise<unknown> {
   const { name = '', uid = '' } = cluster.metadata ?? {};
-  const { labels: inherited, annotations = {} } = cluster.spec.inheritedMetadata ?? {};
+  const { labels: inherited, annotations: notes = {} } = cluster.spec.inheritedMetadata ?? {};
   const own = ownedBy(cluster, historyNoteName(name));
   const ours = { [labels.managedBy]: 'etcd-operator', [labels.cluster]: name, [labels.clusterUID]: uid };
-  const metadata = { ...own, labels: { ...inherited, ...own.labels, ...ours }, annotations };
+  const metadata = { ...own, labels: { ...inherited, ...own.labels, ...ours }, annotations: notes };
   const data = { [historyNoteKey]: JSON.stringify(note) };
   if (published === undefined) return kube.create(configMaps, { metadata, data });
   const { resourceVersion = '' } = published.metadata ?? {};

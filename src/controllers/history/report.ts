@@ -2,6 +2,7 @@
 import type { Cause, HistoryState } from '../../agent/history/record-task.ts';
 import { historyNoteIn, historyNoteMs, type HistoryNote } from '../../crd/history-note.ts';
 import type { BackupStatus } from '../../crd/history.ts';
+import { listedSpans } from '../../crd/listed-spans.ts';
 import type { Told } from '../../kube/events.ts';
 import type { HistoryFigures } from '../../process/history-metrics.ts';
 import { durationMs } from '../../values/duration.ts';
@@ -9,6 +10,7 @@ import { bytes } from '../../values/quantity.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
+import { clockSkewMs } from './clock-skew.ts';
 import { knownBackup, storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import { rests } from './recorder.ts';
@@ -32,10 +34,11 @@ export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | und
 const isRewording = ({ verdict: a }: HistoryNote, { verdict: b }: HistoryNote): boolean =>
   a.status === b.status && a.reason === b.reason && !['AgentNotStarted', 'NoBase'].includes(a.reason);
 
-const outlineOf = ({ backup: { from, interruptions, trial }, replacedBy }: HistoryNote) => [
+const outlineOf = ({ backup: { from, interruptions, newerVersions, trial }, replacedBy }: HistoryNote) => [
   replacedBy ?? '',
   from === undefined,
   interruptions ?? [],
+  newerVersions?.length ?? 0,
   trial ?? {},
 ];
 
@@ -46,16 +49,33 @@ function backupOf(o: ObservedHistory, refused: Refusals): BackupStatus {
   return withoutUndefined<BackupStatus>({ ...range, trial: trialStatus(o, refused.CreateTrial) });
 }
 
-const wholeState = ({ heard }: ObservedHistory): HistoryState | undefined =>
-  heard?.state.completeTime === undefined ? undefined : heard.state;
+function wholeState(o: ObservedHistory): HistoryState | undefined {
+  const state = o.heard?.state;
+  if (state?.completeTime === undefined) return undefined;
+  return clockSkewMs(o) === undefined ? state : endingAt(state, knownBackup(o).until);
+}
+
+/** The times of a wrong clock are not offered, so the range ends where it has ended before. */
+function endingAt({ from = '', until = '', ...rest }: HistoryState, before = ''): HistoryState {
+  const end = Math.min(milliseconds(until), milliseconds(before));
+  return milliseconds(from) <= end ? { ...rest, from, until: rfc3339(end) } : rest;
+}
 
 /** The status has whole seconds, and each time in it must be one that can be restored. */
 const up = (time: string): string => rfc3339(Math.ceil(milliseconds(time) / 1000) * 1000);
 const down = (time: string): string => rfc3339(milliseconds(time));
 
-const newest = <T>(all: readonly T[]): T[] | undefined => (all.length === 0 ? undefined : all.slice(-16));
+const newest = <T>(all: readonly T[]): T[] | undefined => (all.length === 0 ? undefined : all.slice(-listedSpans));
 
-const ofState = ({ from, until, interruptions, late, oldestBase, bytes: size }: HistoryState): BackupStatus =>
+const ofState = ({
+  from,
+  until,
+  interruptions,
+  late,
+  newerVersions = [],
+  oldestBase,
+  bytes: size,
+}: HistoryState): BackupStatus =>
   withoutUndefined<BackupStatus>({
     from: from && up(from),
     until: until && down(until),
@@ -67,6 +87,7 @@ const ofState = ({ from, until, interruptions, late, oldestBase, bytes: size }: 
       })),
     ),
     lateSpans: newest(late.map((span) => ({ from: down(span.from), until: up(span.until) }))),
+    newerVersions: newest(newerVersions.map((span) => ({ ...span, from: up(span.from), until: down(span.until) }))),
     oldestBase,
     size: bytes(size),
   });
@@ -77,6 +98,7 @@ const causes: Readonly<Record<Cause, string>> = {
   Diverged: 'the data of the cluster went back in time',
   RevisionSkipped: 'etcd has left out a revision',
   MemberDiverged: 'the recorder followed a member with other data than most voters',
+  Overlap: 'another cluster was recorded in the same folder',
   SegmentMissing: 'objects in the store were deleted',
 };
 

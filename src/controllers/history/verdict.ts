@@ -12,6 +12,7 @@ import { withFullStop } from '../../values/sentence.ts';
 import { milliseconds } from '../../values/time.ts';
 import { containerAtWork, troubleOfWait, waitOf } from '../agent-state.ts';
 import { openBase } from './bases.ts';
+import { clockSkewMs } from './clock-skew.ts';
 import { storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import { givesWay, recorderOf, rests, saidNow, saidOfCluster } from './recorder.ts';
@@ -20,7 +21,11 @@ import { givesWay, recorderOf, rests, saidNow, saidOfCluster } from './recorder.
 export type Refusals = Readonly<Partial<Record<'CreateRecorder' | 'CreateBase' | 'CreateTrial', string>>>;
 
 /** Undefined: no recorder has said how far the store is. A line is some seconds old when it is read, and that is no delay. */
-export function delayMs({ now, heard, cluster }: ObservedHistory): number | undefined {
+export function delayMs(o: ObservedHistory): number | undefined {
+  const { now, heard, cluster } = o;
+  // With a clock that is ahead, the store can be that much behind without a sign.
+  const skewMs = clockSkewMs(o);
+  if (skewMs !== undefined) return Math.abs(skewMs);
   const { time = '', completeTime = cluster.status?.backup?.until } = heard?.state ?? {};
   if (completeTime === undefined) return undefined;
   const at = now - milliseconds(time) < freshMs ? milliseconds(time) : now;
@@ -49,9 +54,21 @@ function ofRecording(o: ObservedHistory, refused: Refusals): Verdict {
   if (rests(o)) return hibernated(o);
   if (o.cluster.status?.clusterID === undefined)
     return no('NoHealthyMember', 'The history begins when the first member runs.');
+  const skewMs = clockSkewMs(o);
+  if (skewMs !== undefined) return withSkew(o, skewMs);
   const state = saidOfCluster(o);
   if (state?.completeTime === undefined || isLate(o)) return whyLate(o, refused);
   return state.needsBaseSince === undefined && state.from !== undefined ? onTime(state) : withoutBase(o, refused);
+}
+
+function withSkew(o: ObservedHistory, skewMs: number): Verdict {
+  const node = recorderOf(o)?.spec?.nodeName;
+  const cause = `The recorder is ${String(Math.round(Math.abs(skewMs) / 1000))} s ${skewMs > 0 ? 'ahead of' : 'behind'} the operator`;
+  const where = node === undefined ? 'their nodes' : `the node ${node}, or of that of the operator`;
+  return no(
+    'ClockSkew',
+    `Restore by revision: the times of new writes are wrong. ${cause}. Correct the clock of ${where}.`,
+  );
 }
 
 /** The recorder goes on, but Kubernetes starts no other Pod with this PVC. */
@@ -147,6 +164,8 @@ function ofTrouble({ cluster }: ObservedHistory, { reason, message }: NonNullabl
 function withoutBase(o: ObservedHistory, { CreateBase: refusal }: Refusals): Verdict {
   const impact = 'The newest writes cannot be restored until a snapshot is complete.';
   if (refusal !== undefined) return no('NoBase', `${impact} Kubernetes refuses the EtcdSnapshot: ${refusal}`);
+  const { trouble } = saidNow(o) ?? {};
+  if (trouble?.reason === 'StoreRefused') return no('NoBase', `${impact} ${trouble.message}`);
   const open = openBase(o);
   if (open === undefined) return no('NoBase', impact);
   return no('NoBase', `${impact} EtcdSnapshot ${open.metadata?.name ?? ''}: ${wordsOf(open)}`);

@@ -1,11 +1,12 @@
 // Which snapshots the history of the cluster needs, whatever the retention says. Pure.
 // Danger avoided: stored writes lose the snapshot that a restore of them starts with.
+import { isReadableBy } from '../../agent/history/usable-bases.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import type { BackupStatus } from '../../crd/history.ts';
 import { durationMs } from '../../values/duration.ts';
 import { milliseconds } from '../../values/time.ts';
-import { baseEveryMs, isBase, mostTransactions, takenAt } from '../bases.ts';
+import { baseEveryMs, isBase, isUsableBase, mostTransactions, takenAt } from '../bases.ts';
 
 /** `all`: the EtcdSnapshots of the cluster, of any schedule or of none. */
 export function neededBases(cluster: EtcdCluster | undefined, all: readonly EtcdSnapshot[]): ReadonlySet<EtcdSnapshot> {
@@ -13,12 +14,17 @@ export function neededBases(cluster: EtcdCluster | undefined, all: readonly Etcd
   if (cluster === undefined || keep === undefined) return new Set();
   const bases = all.filter((each) => isBase(cluster, each)).toSorted((a, b) => takenAt(a) - takenAt(b));
   const backup = cluster.status?.backup ?? {};
-  const kept = sinceOldest(bases, backup, durationMs(keep));
-  return new Set([
-    ...chainOf(kept),
-    ...aroundOldest(kept, backup, durationMs(keep)),
-    ...afterInterruptions(kept, backup),
-  ]);
+  // The status counts only the usable ones. Another key or a newer version of etcd opens the others.
+  const usable = bases.filter((each) => isUsableBase(cluster, each) && !isTooNew(cluster, each));
+  return new Set([bases, usable].flatMap((view) => neededAmong(view, backup, durationMs(keep))));
+}
+
+const isTooNew = ({ status }: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
+  status?.version !== undefined && !isReadableBy({ etcdVersion: snapshot.status?.etcdVersion ?? '' }, status.version);
+
+function neededAmong(bases: readonly EtcdSnapshot[], backup: BackupStatus, keepMs: number): readonly EtcdSnapshot[] {
+  const kept = sinceOldest(bases, backup, keepMs);
+  return [...chainOf(kept), ...aroundOldest(kept, backup, keepMs), ...afterInterruptions(kept, backup)];
 }
 
 /** Until the status has a range, it can begin `keep` before the newest snapshot. */

@@ -1,7 +1,7 @@
 // Questions about the EtcdSnapshots of a schedule. Pure.
 import { isCorrupt } from '../../agent/wanted.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import { labels } from '../../crd/labels.ts';
+import { isDataMissing, labels } from '../../crd/labels.ts';
 import { isNotedAsSought, isSought } from '../../crd/origin.ts';
 import { expired, type Taken } from '../../values/retention.ts';
 import { same } from '../../values/same.ts';
@@ -66,6 +66,7 @@ export function newestGood({ cluster, schedule, snapshots, others }: ObservedSch
     (snapshot) =>
       isComplete(snapshot) &&
       !isCorrupt(snapshot.status?.contains) &&
+      !isDataMissing(snapshot) &&
       snapshot.spec.clusterName === schedule.spec.clusterName &&
       (cluster === undefined || snapshot.status?.clusterID === cluster.status?.clusterID),
   );

@@ -51,8 +51,9 @@ export function startSnapshots(options: SnapshotOptions): Controller {
   return startController(options, { ...snapshotController, restsMs }, sources);
 }
 
-function snapshotEvent({ progress }: SnapshotPlan): Told | undefined {
-  if (progress === undefined) return undefined;
-  const { kind, reason, message } = progress;
+function snapshotEvent({ progress, data }: SnapshotPlan): Told | undefined {
+  const news = progress ?? data;
+  if (news === undefined) return undefined;
+  const { kind, reason, message } = news;
   return { type: kind === 'stalled' || kind === 'failed' ? 'Warning' : 'Normal', reason, message };
 }

@@ -3,6 +3,7 @@ import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { isNotedAsSought, missingNote } from '../../crd/origin.ts';
 import { reasons } from '../../crd/reasons.ts';
 import { idleMs, remove, waiting } from './rules/attempt.ts';
+import { dataNews } from './rules/data-missing.ts';
 import { deletion } from './rules/deletion.ts';
 import { finding } from './rules/finding.ts';
 import type { ObservedSnapshot } from './observed.ts';
@@ -31,7 +32,9 @@ function inTurn({ isCrowded }: ObservedSnapshot, plan: SnapshotPlan): SnapshotPl
 function afterwards({ snapshot, agents }: ObservedSnapshot): SnapshotPlan {
   const present = snapshot.spec.deletionPolicy === 'Delete';
   const needsFinalizer = !isBeingDeleted(snapshot) && present !== hasFinalizer(snapshot);
-  return { steps: [...remove(agents), ...(needsFinalizer ? [{ kind: 'SetFinalizer', present } as const] : [])] };
+  const steps = [...remove(agents), ...(needsFinalizer ? [{ kind: 'SetFinalizer', present } as const] : [])];
+  const data = dataNews(snapshot);
+  return data === undefined ? { steps } : { steps, data };
 }
 
 /** The note follows the status. But one that came back is the only trace of the data, until that is found. */
@@ -46,6 +49,7 @@ function withNote({ snapshot, isSought }: ObservedSnapshot, plan: SnapshotPlan):
 export const rests = (snapshot: EtcdSnapshot): boolean =>
   isOver(snapshot) &&
   !isEdited(snapshot) &&
+  dataNews(snapshot) === undefined &&
   planSnapshot({ now: 0, snapshot, agents: [], members: [] }).steps.length === 0;
 
 /** All snapshots that only wait have 50 passes in a second together, so a new one does not wait behind them. */

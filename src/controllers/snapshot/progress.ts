@@ -39,7 +39,11 @@ export type SnapshotStep =
   | { readonly kind: 'NoteSettings'; readonly hash: string }
   | { readonly kind: 'DeleteAgent'; readonly name: string; readonly uid: string };
 
+export type DataNews = Pick<SnapshotProgress, 'kind' | 'reason' | 'message'>;
+
 export interface SnapshotPlan {
+  /** Only for a complete snapshot: its data has left the store, or has come back. */
+  readonly data?: DataNews;
   /** Absent: the snapshot is over, and its status stays. */
   readonly progress?: SnapshotProgress;
   readonly steps: readonly SnapshotStep[];

@@ -7,12 +7,21 @@ import { bytes } from '../../values/quantity.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { ObservedSnapshot } from './observed.ts';
-import type { SnapshotPlan, SnapshotProgress, Stored } from './progress.ts';
+import type { DataNews, SnapshotPlan, SnapshotProgress, Stored } from './progress.ts';
 import { deletedAt, isBeingDeleted, isComplete, startedAt, storedAt } from './assess/state.ts';
 import { uriOf } from './assess/uri.ts';
 
-export const reportSnapshot = (o: ObservedSnapshot, { progress }: SnapshotPlan): EtcdSnapshotStatus =>
-  progress === undefined ? unchanged(o) : progressStatus(o, progress);
+export function reportSnapshot(o: ObservedSnapshot, { progress, data }: SnapshotPlan): EtcdSnapshotStatus {
+  if (progress !== undefined) return progressStatus(o, progress);
+  return data === undefined ? unchanged(o) : withDataNews(o, data);
+}
+
+/** The result stays: the snapshot was complete. */
+function withDataNews(o: ObservedSnapshot, news: DataNews): EtcdSnapshotStatus {
+  const verdicts = Object.entries(verdictsOf(news, news.message, true, false));
+  const conditions = verdicts.map(([type, verdict]) => dated(o.snapshot, o.now, type, verdict));
+  return { ...unchanged(o), message: news.message, conditions };
+}
 
 function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress: SnapshotProgress): EtcdSnapshotStatus {
   const message = withLastError(snapshot, progress, now).slice(0, 4096);
@@ -83,7 +92,7 @@ const sought: Record<string, Verdict> = {
 
 /** By kstatus, a snapshot is Ready when it is complete. `isDeleting`: for `hasDeletionBegun`, also while an attempt has failed. */
 function verdictsOf(
-  { kind, reason }: SnapshotProgress,
+  { kind, reason }: DataNews,
   message: string,
   hasData: boolean,
   isDeleting: boolean,

@@ -1,10 +1,11 @@
 // Which history and which snapshot a restore to a moment takes, and what it says if it cannot. All times are seconds after 03:00:00.
 import { describe, expect, test } from '@jest/globals';
 import { answerTo } from '../../../src/agent/failure.ts';
+import { Chain } from '../../../src/agent/history/chain.ts';
 import { choose } from '../../../src/agent/replay/choose.ts';
 import type { Replay, Target } from '../../../src/agent/replay/replay-task.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
-import { at, WrittenHistory } from '../../support/histories.ts';
+import { at, WrittenHistory, WrittenPart } from '../../support/histories.ts';
 import { task } from '../../support/snapshot-task.ts';
 
 const newest = { target: 'Newest' } as const;
@@ -85,6 +86,13 @@ describe('a moment that the history lacks is refused', () => {
   });
 });
 
+test('a time with a comma is restored, and a text that only Kubernetes takes for a time is refused', async () => {
+  const { history } = await begun();
+  const written = (text: string) => chosen(history, { target: 'Time', time: text });
+  expect(await written('2026-12-18T03:00:15,123456789+00:00')).toMatchObject({ base: 10 });
+  expect(await written('2026-12-18T03:00:15:123Z')).toMatchObject(refusal('MomentNotCovered', 'no time'));
+});
+
 describe('a snapshot names the history, and the revision chooses the base', () => {
   test('an earlier or a later one', async () => {
     const { history, part, first } = await begun();
@@ -139,5 +147,64 @@ describe('the newest moment', () => {
     expect(await chosen(history, newest)).toMatchObject(refusal('MomentNotCovered', '03:00:20Z', '30'));
     const less = await chosen(history, newest, first, { orLess: true });
     expect(less).toEqual({ base: 10, last: 30, warning: expect.any(String) });
+  });
+});
+
+describe('with recorders that overlap, the newest moment', () => {
+  /** A recorder returns from a lost node at second 30 for 3 s, and the other one goes on to revision 60. */
+  async function withStale(cause: 'Compacted' | 'Diverged', ahead = 0) {
+    const history = new WrittenHistory();
+    const part = await history.part(0, 10, { cause });
+    history.snapshot(4, 10);
+    await part.upTo(29, 39);
+    await (await history.part(30 + ahead, 40, { cause })).upTo(33 + ahead, 43);
+    await part.upTo(35, 45);
+    await part.upTo(60, 60);
+    return history;
+  }
+
+  test.each(['Compacted', 'Diverged'] as const)('is that of the one that reaches furthest: %s', async (cause) => {
+    const history = await withStale(cause);
+    expect(await chosen(history, newest)).toEqual({ base: 10, last: 60 });
+    history.snapshot(31, 41);
+    expect(await chosen(history, newest)).toEqual({ base: 41, last: 60 });
+    for (const target of [time(32), revision(42)]) expect(await chosen(history, target)).toMatchObject({ last: 60 });
+  });
+
+  test('is so also if the clock of the stale one is ahead', async () => {
+    expect(await chosen(await withStale('Compacted', 3600), newest)).toEqual({ base: 10, last: 60 });
+  });
+
+  test('is not on a branch that has the later time and fewer writes', async () => {
+    const { history, part } = await begun();
+    const { end } = await part.upTo(21, 30);
+    await new WrittenPart(new Chain(history.shelf, [], part.chain.part, end), 30).upTo(3000, 31);
+    await part.upTo(40, 50);
+    expect(await chosen(history, newest)).toEqual({ base: 10, last: 50 });
+  });
+
+  test.each([18, 50])('is unclear beside a rehearsal that ends at second %i, as are their times', async (end) => {
+    const { history, part, first } = await begun();
+    const rehearsal = await history.part(12, 1000, { clusterID: 'beef' });
+    history.snapshot(13, 1000, ofOther);
+    await rehearsal.upTo(end, 1010);
+    await part.upTo(40, 50);
+    for (const target of [newest, time(13), time(15)])
+      expect(await chosen(history, target)).toMatchObject({ reason: 'SnapshotUnclear' });
+    expect(await chosen(history, newest, first)).toEqual({ base: 10, last: 50 });
+  });
+
+  test('is unclear if volumes went back in time, and the clock too', async () => {
+    const { history, part } = await begun();
+    await part.upTo(3600, 30);
+    await (await history.part(200, 15, { cause: 'Diverged' })).upTo(210, 20);
+    expect(await chosen(history, newest)).toMatchObject({ reason: 'SnapshotUnclear' });
+  });
+
+  test('is a snapshot with more writes, also if the clock of the recorder was ahead of it', async () => {
+    const { history, part } = await begun();
+    await part.upTo(7200, 30);
+    history.snapshot(3600, 500);
+    expect(await chosen(history, newest)).toMatchObject({ base: 500 });
   });
 });

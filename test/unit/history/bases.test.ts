@@ -5,6 +5,7 @@ import { labels } from '../../../src/crd/labels.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import {
   at,
+  condition,
   day,
   Histories,
   hour,
@@ -15,7 +16,7 @@ import {
   type HistoryGround,
   type Said,
 } from '../../support/history-ground.ts';
-import { destination } from '../../support/snapshots.ts';
+import { destination, Snapshots } from '../../support/snapshots.ts';
 
 const count = async (ground: HistoryGround): Promise<number> => (await ground.bases()).length;
 
@@ -117,6 +118,41 @@ test.each<[string, object, number]>([
   await ground.complete(status);
   await histories.pass();
   expect(await count(ground)).toBe(wanted);
+});
+
+test.each([
+  [['age1offline'], 1],
+  [['age1offline', 'age1online'], 0],
+])('beside a daily snapshot for %j, the operator takes %i bases', async (recipients, wanted) => {
+  const { ground, histories } = await recording();
+  await ground.edit({ backup: { encryption: { recipients: ['age1online'] } } });
+  await histories.pass();
+  ground.now += day + minute;
+  await ground.says();
+  await ground.create({ encryption: { recipients } });
+  await ground.complete();
+  await histories.pass();
+  expect(await count(ground)).toBe(wanted);
+});
+
+test('a snapshot whose data has left the store is not Ready until the data is back', async () => {
+  const { ground, histories } = await recording();
+  const snapshots = new Snapshots(ground);
+  await ground.create();
+  await ground.complete({ observedGeneration: 1, conditions: [condition('Ready', 'True', 'SnapshotComplete')] });
+  const readyWith = async (ids: readonly string[], afterMs: number) => {
+    ground.now += afterMs;
+    await ground.says({ storedSnapshots: { time: rfc3339(ground.now), ids } });
+    await histories.pass();
+    await snapshots.pass();
+    const { status } = await ground.others.get(etcdSnapshots, { ...at, name: 'first' });
+    const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+    return `${status?.result} ${ready?.status} ${ready?.reason}`;
+  };
+  // The recorder has possibly listed the store before the snapshot was complete.
+  expect(await readyWith([], 1_000)).toBe('Succeeded True SnapshotComplete');
+  expect(await readyWith([], minute)).toBe('Succeeded False SnapshotNotFound');
+  expect(await readyWith(['0123abcd'], minute)).toBe('Succeeded True SnapshotComplete');
 });
 
 describe('deletion', () => {

@@ -35,6 +35,11 @@ describe('a minute later, the history is', () => {
     ],
     ['True HistoryOnTime', '', (g) => g.edit({ backup: { history: { interval: '1m' } } }).then(() => stuck(g))],
     ['False StoreRefused', 'backup.destination. Its own words', (g) => stuck(g, 'StoreRefused')],
+    [
+      'False NoBase',
+      'Cannot read',
+      (g) => g.says({ needsBaseSince: rfc3339(g.now), trouble: { reason: 'StoreRefused', message: 'Cannot read.' } }),
+    ],
     ['False StoreUnreachable', 'backup.destination', (g) => stuck(g, 'StoreUnreachable')],
     ['False InvalidRecipient', 'backup.encryption', (g) => stuck(g, 'InvalidRecipient')],
     ['False SourceRefused', 'Its own words', (g) => stuck(g, 'SourceRefused')],
@@ -184,4 +189,44 @@ test('a ConfigMap of somebody else with the name of the note stays as it is', as
   await histories.pass();
   expect(await ground.others.get(configMaps, { ...at, name: 'shop-history' })).toEqual(theirs);
   expect(histories.errors).toHaveLength(1);
+});
+
+describe('a recorder with a wrong clock', () => {
+  const saying = (time: number) => ({ time: rfc3339(time), completeTime: rfc3339(time), until: rfc3339(time) });
+
+  test.each([
+    ['ahead', 60 * minute],
+    ['behind', -60 * minute],
+  ])('that is %s makes BackedUp False, and adds no time to the range', async (word, skew) => {
+    const { ground, histories } = await recording();
+    const { until = '' } = (await ground.note())?.backup ?? {};
+    for (let times = 0; times < 14; times += 1) {
+      ground.now += 5_000;
+      await ground.says(saying(ground.now + skew));
+      await histories.pass();
+    }
+    const note = await ground.note();
+    expect(note?.verdict).toMatchObject({
+      status: 'False',
+      reason: 'ClockSkew',
+      message: expect.stringContaining(word),
+    });
+    expect(Date.parse(note?.backup.until ?? until)).toBeLessThanOrEqual(Date.parse(until));
+    expect(histories.figures.get('prod/shop')?.delayMs).toBeGreaterThan(59 * minute);
+  });
+
+  test('of earlier, whose time the history still has, is reported too', async () => {
+    const { ground, histories } = await recording();
+    await ground.says({ completeTime: rfc3339(ground.now + 60 * minute) });
+    await histories.pass();
+    expect(await ground.verdict()).toBe('False ClockSkew');
+  });
+});
+
+test('the status says which times need a newer version, at once', async () => {
+  const { ground, histories } = await recording();
+  const newerVersions = [{ from: rfc3339(ground.begin - minute), until: rfc3339(ground.begin), version: '3.6' }];
+  await ground.says({ newerVersions });
+  await histories.pass();
+  expect((await ground.note())?.backup.newerVersions).toEqual(newerVersions);
 });

@@ -49,6 +49,12 @@ describe('a time', () => {
     for (const [, named = ''] of nearest.matchAll(/'([^']+)'/g)) expect(why(named, status)).toBeUndefined();
   });
 
+  test('from before a downgrade names the version that restores it', () => {
+    const newerVersions = [{ from: '2026-01-27T00:00:00Z', until: '2026-01-28T09:29:59Z', version: '3.6' }];
+    expect(why('2026-01-27 12:00', { ...backup, newerVersions })).toContain('etcd 3.6 or newer');
+    expect(historyScreen(shopWith({ ...backup, newerVersions }), clock)).toContain('etcd 3.6 or newer');
+  });
+
   test('after `until` is accepted while the recorder is on time', () => {
     expect(why('5s ago')).toBeUndefined();
     expect(why('5s ago', { ...backup, until: '2026-01-31T09:23:05Z' })).toBeUndefined();

@@ -46,6 +46,12 @@ test('no retention deletes the base that the recorder moves on to', () => {
   expect(hoursOf(left(hourly(77), range(3, 77)))).toEqual([3, 4, 5, 27, 51, 75, 77]);
 });
 
+test('no retention deletes the first base that the keys of the history open', () => {
+  const encryption = { recipients: ['age1offline'] };
+  const all = hourly(9).map((each, hours) => (hours < 3 ? { ...each, spec: snapshotSpec({ encryption }) } : each));
+  expect(hoursOf(left(all, { ...range(3, 9), oldestBase: manifest(1) }))).toEqual([1, 3, 9]);
+});
+
 test('no retention deletes the base that ends an interruption', () => {
   const interruptions = [{ from: time(2.5), until: time(5.2), cause: 'Compacted' }];
   expect(hoursOf(left(hourly(9), { ...range(1, 9), interruptions }))).toEqual([1, 5, 9]);

@@ -63,6 +63,7 @@ export class Follower {
 
   async #follow(line: Line): Promise<void> {
     const { listener, salt } = this.#following;
+    listener.connected?.((await line.call().identity()).version);
     const position = typeof this.#next === 'string' ? await this.#begin(line, this.#next) : this.#next;
     const ending = new AbortController();
     const tail = new Tail(line, position, listener, salt, ending.signal);
@@ -90,6 +91,7 @@ export class Follower {
     const untried = new Set<unknown>();
     const repeat = async (look: () => Promise<void>, pauseMs = () => pace.lookMs): Promise<void> => {
       untried.add(look);
+      // An abort only ends the pause.
       for (let isLast = false; !isLast; await delay(pauseMs(), undefined, { signal }).catch(() => undefined)) {
         ended.throwIfAborted();
         isLast = stopping.aborted;

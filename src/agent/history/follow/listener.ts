@@ -8,9 +8,12 @@ export interface Position {
   readonly revision: bigint;
   /** Of the transaction with this revision. Computed on demand, because only one of many is stored. */
   readonly digest: () => string;
-  /** No later entry has an earlier time. Milliseconds since the epoch. */
+  /** No later entry has an earlier time, unless the clock goes back by more than `maxClockStepMs`. Milliseconds since the epoch. */
   readonly time: number;
 }
+
+/** If the clock goes back by at most this, times stand still until it has caught up. After a larger step, they follow the clock. */
+export const maxClockStepMs = 5_000;
 
 export type Pause = (milliseconds: number) => Promise<void> | void;
 
@@ -21,6 +24,8 @@ export interface Listener {
   hear(entries: readonly Entry[], position: Position, member: string): void;
   /** The listener has heard all writes that were acknowledged before this time. */
   complete(time: number): void;
+  /** The follower has a new connection, to a member with this version of etcd. */
+  connected?(version: string): unknown;
   /** The follower reads nothing until this resolves. */
   room(): Promise<void>;
   /** For a pause of the watch, while the follower asks nothing else. Default: a timer. */

@@ -6,7 +6,7 @@ import { toHex } from '../../../etcd/endpoint.ts';
 import { Lease, type WatchResponse } from '../../../etcd/gen/stream_pb.ts';
 import type { Content } from '../entry.ts';
 import type { Line } from './line.ts';
-import { Broken, type Listener, type Position } from './listener.ts';
+import { Broken, maxClockStepMs, type Listener, type Position } from './listener.ts';
 import { digestOf, gather, hasLeftValues, haveLeftTheSame, leasesOf, noDigest, requestOf } from './transactions.ts';
 import type { Transaction } from './transactions.ts';
 
@@ -142,7 +142,8 @@ export class Tail {
   #pass(contents: readonly Told[], behind: Omit<Position, 'time'>): void {
     // The answer to a call can come after the end, when another connection goes on from this position.
     this.#signal.throwIfAborted();
-    const time = Math.max(Date.now(), this.position.time);
+    const now = Date.now();
+    const time = this.position.time - now > maxClockStepMs ? now : Math.max(now, this.position.time);
     this.position = { ...behind, time };
     const entries = contents.map((content) => ({ ...content, time }));
     this.#listener.hear(entries, this.position, toHex(this.line.memberID));

@@ -1,7 +1,7 @@
 // Cuts what a follower tells into segments, and gives each its time. Knows neither a store nor a timer.
 import type { Batch } from '../chain.ts';
 import type { Entry } from '../entry.ts';
-import type { Position } from '../follow/listener.ts';
+import { maxClockStepMs, type Position } from '../follow/listener.ts';
 import type { Span } from '../names.ts';
 
 /** A transaction is late if the recorder hears of it so long after its last linearizable read. */
@@ -28,14 +28,23 @@ export class Cutter {
   #cut: { readonly revision: bigint; readonly time: number };
   /** The history should reach this time. */
   #wanted = 0;
+  /** The latest time of an entry or a read since the last clock step. */
+  #latest: number;
+  /** The clock went back, and no linearizable read has followed yet. */
+  #isAfterClockStep = false;
 
-  /** `position.time`: what the part is complete for. */
-  constructor(position: Position, member: string, take: (batch: Batch) => void) {
+  /** `position.time`: what the part is complete for. `latest`: its entries can have later times, up to this one. */
+  constructor(position: Position, member: string, take: (batch: Batch) => void, latest = position.time) {
+    this.#latest = latest;
     this.#position = position;
     this.#cut = position;
     this.#complete = position.time;
     this.#member = member;
     this.#take = take;
+  }
+
+  get latestTime(): number {
+    return this.#latest;
   }
 
   /** The segments so far have all writes before this time. */
@@ -44,21 +53,41 @@ export class Cutter {
   }
 
   hear(entries: readonly Entry[], position: Position, member: string): void {
+    this.#readClock(position.time);
     if (member !== this.#member && this.#entries.length > 0) this.cut();
     [this.#position, this.#member] = [position, member];
     for (const entry of entries) {
       this.#entries.push(entry);
       this.#bytes += sizeOf(entry);
       this.#wanted = Math.max(this.#wanted, entry.time);
-      if (entry.kind === 'Transaction' && entry.time - this.#complete > lateMs) {
+      if (entry.kind === 'Transaction' && (this.#isAfterClockStep || entry.time - this.#complete > lateMs)) {
         this.#late = { from: this.#late?.from ?? this.#complete, until: entry.time };
       }
     }
     if (this.#bytes >= mostBytes) this.cut();
   }
 
-  complete(time: number): void {
+  /** `now`: a read takes a while, and the clock can have gone back meanwhile. */
+  complete(time: number, now = time): void {
+    this.#readClock(now);
+    if (time > now) return;
+    this.#isAfterClockStep = false;
     this.#complete = Math.max(this.#complete, time);
+  }
+
+  /** After a step back, times follow the new clock at once. Waiting for the old time would leave all writes until then without a time. */
+  #readClock(now: number): void {
+    if (this.#latest - now <= maxClockStepMs) {
+      this.#latest = Math.max(this.#latest, now);
+      return;
+    }
+    if (this.#entries.length > 0) this.cut();
+    this.#late = { from: Math.min(now, this.#cut.time) - 1, until: now + 1 };
+    this.#complete = now;
+    this.#latest = now;
+    this.#wanted = now + 1;
+    this.#isAfterClockStep = true;
+    this.cut();
   }
 
   /** A snapshot is a base only when a segment has passed its end. */

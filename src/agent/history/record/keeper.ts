@@ -1,13 +1,22 @@
 // Knows what the store has of the history, and deletes what is older than `keep`. Others can delete, too, so it lists again now and then.
 // Danger avoided: the recorder deletes the history of another cluster with the same name, or what a running restore still reads.
+import { same } from '../../../values/same.ts';
 import { Failure } from '../../failure.ts';
+import { snapshotID } from '../../names.ts';
 import { mark } from '../chain.ts';
-import { hourFolder, hourMarker, segmentName, voidMarker, type Hour, type Index, type Void } from '../names.ts';
-import type { RecordTask } from '../record-task.ts';
-import { chainIn, runOf, type Run } from '../runs.ts';
+import { hourAt, hourFolder, hourMarker, keysMarker, segmentName, voidMarker } from '../names.ts';
+import type { Hour, Index, Void } from '../names.ts';
+import type { RecordTask, StoredSnapshots } from '../record-task.ts';
+import type { Run } from '../runs.ts';
 import { revisionsOf, type Shelf } from '../shelf.ts';
 import { stretchesOf, type Listing } from '../stretches.ts';
+import { isUsable, keySetOf, writtenBy, type Abilities, type KeySet } from '../usable-bases.ts';
 import { expiredHours } from './retention.ts';
+import { resumePoint } from './resume.ts';
+import { exactly } from './state.ts';
+
+/** More IDs would make each line of the log too long. */
+const maxSnapshotIDs = 1_000;
 
 const deletesAtOnce = 8;
 
@@ -18,13 +27,19 @@ const deletesAtOnce = 8;
 export const graceMs = 3_600_000;
 
 export class Keeper {
+  /** Of the member that the recorder follows. */
+  etcdVersion: string | undefined;
+  /** Of all parts of this cluster ID that the store had at the start. */
+  latestBegin = 0;
+  storedSnapshots: StoredSnapshots | undefined;
   readonly #shelf: Shelf;
   readonly #task: RecordTask;
   readonly #now: () => number;
   #hours: readonly Hour[] = [];
   /** By folder: since when the hour is expired. For a new recorder, the time begins again. */
   #expired: ReadonlyMap<string, number> = new Map();
-  #listing: Listing | undefined;
+  #keySets: readonly KeySet[] = [];
+  #listing: Omit<Listing, 'now'> | undefined;
   /** The end of the chain, and what was stored since a list began. */
   #last: Run | undefined;
   #added: Run[] = [];
@@ -38,7 +53,10 @@ export class Keeper {
 
   /** Undefined before the first list. */
   get listing(): Listing | undefined {
-    return this.#listing && { ...this.#listing, runs: [...this.#listing.runs, ...this.#added] };
+    if (this.#listing === undefined) return undefined;
+    const listed = new Set(this.#listing.runs.map(({ end }) => end.hash));
+    const added = this.#added.filter(({ end }) => !listed.has(end.hash));
+    return { ...this.#listing, runs: [...this.#listing.runs, ...added], now: this.#shelf.now() };
   }
 
   /** The folders of the hours that the store only has for restores that have begun. */
@@ -50,15 +68,19 @@ export class Keeper {
     return this.#hours.length;
   }
 
-  /** The last segment of the cluster that runs. Needs two lists, however long the history is. */
+  /** Until a member has answered, the version is that of the newest snapshot. */
+  get abilities(): Abilities {
+    const newest = this.#listing?.snapshots.find(({ manifest }) => manifest.cluster.id === this.#task.cluster.id);
+    return { keySets: this.#keySets, version: this.etcdVersion ?? (newest && writtenBy(newest.manifest)) };
+  }
+
+  /** The segment that this recorder continues. Usually needs two lists, however long the history is. */
   async start(): Promise<Run | undefined> {
     const { hours, voids } = await this.#index();
-    await this.#markDivergent(voids);
-    for (const hour of hours.filter(({ part }) => part.clusterID === this.#task.cluster.id).reverse()) {
-      const end = chainIn(await this.#shelf.segments(hour)).at(-1);
-      this.#last = end && runOf(hour, end);
-      if (end !== undefined) break;
-    }
+    const own = hours.filter(({ part }) => part.clusterID === this.#task.cluster.id);
+    this.#last = await resumePoint(this.#shelf, own);
+    this.latestBegin = Math.max(0, ...own.map(({ part }) => part.begin));
+    await this.#markDivergent(voids, own);
     return this.#last;
   }
 
@@ -68,27 +90,42 @@ export class Keeper {
   }
 
   async listAll(): Promise<void> {
-    const [last, added] = [this.#last, this.#added.length];
-    const { hours: all, voids } = await this.#index();
+    const last = this.#last;
+    const known = this.#added.length;
+    const { hours: marked, voids, keySets } = await this.#index();
     // Somebody has deleted the marker of the hour that is being written.
-    const unmarked = last === undefined || all.some((hour) => hourFolder(hour) === hourFolder(last)) ? [] : [last];
+    const unmarked = last === undefined || marked.some((hour) => hourFolder(hour) === hourFolder(last)) ? [] : [last];
     for (const hour of unmarked) await mark(this.#shelf, hourMarker(hour));
-    const hours = [...all, ...unmarked].filter((hour) => !this.#isAfter(hour, last));
-    const snapshots = await this.#shelf.snapshots();
-    const runs = await this.#shelf.runs(hours, revisionsOf(snapshots, voids), last);
-    [this.#hours, this.#listing, this.#added] = [hours, { runs, voids, snapshots }, this.#added.slice(added)];
+    this.#keySets = await this.#markKeys(keySets);
+    const hours = [...marked, ...unmarked];
+    const snapshots = await this.#snapshots();
+    const isOwnEnd = (hash: string): boolean =>
+      hash === last?.end.hash || this.#added.slice(known).some(({ end }) => end.hash === hash);
+    const runs = await this.#shelf.runs(hours, revisionsOf(snapshots, voids), isOwnEnd);
+    this.#hours = hours;
+    this.#listing = { runs, voids, snapshots };
+    this.#added = this.#added.slice(known);
     this.#noteExpired();
   }
 
   async listSnapshots(): Promise<void> {
-    const snapshots = await this.#shelf.snapshots();
+    const snapshots = await this.#snapshots();
     this.#listing &&= { ...this.#listing, snapshots };
+  }
+
+  async #snapshots(): Promise<Listing['snapshots']> {
+    const time = exactly(this.#shelf.now());
+    const snapshots = await this.#shelf.snapshots();
+    const ids = this.#shelf.present.flatMap((name) => snapshotID(name) ?? []);
+    this.storedSnapshots = ids.length > maxSnapshotIDs ? undefined : { time, ids };
+    return snapshots;
   }
 
   /** One hour in each call, and its oldest segments first: what a stop leaves is still a chain. */
   async deleteOld(): Promise<void> {
     this.#noteExpired();
-    const hour = this.#hours.find((each) => this.#now() - (this.#expired.get(hourFolder(each)) ?? Infinity) >= graceMs);
+    const [due] = [...this.#expired].find(([, since]) => this.#now() - since >= graceMs) ?? [];
+    const hour = this.#hours.find((each) => hourFolder(each) === due);
     if (hour === undefined) return;
     const { store, folder } = this.#shelf;
     const prefix = `${folder}${hourFolder(hour)}`;
@@ -97,15 +134,16 @@ export class Keeper {
       await Promise.all(names.slice(at, at + deletesAtOnce).map((name) => store.delete(name)));
       this.#forget(hour);
     }
-    // What stays does no harm, and many keys are not allowed to list uploads.
+    // Ignored: parts of uploads that stay do no harm, and many keys are not allowed to list uploads.
     await store.clean(prefix).catch(() => undefined);
     await store.delete(`${folder}${hourMarker(hour)}`);
     this.#hours = this.#hours.filter((each) => each !== hour);
   }
 
   #noteExpired(): void {
-    const { listing } = this;
-    const hours = listing === undefined ? [] : expiredHours(this.#hours, stretchesOf(listing), this.#task.keepMs);
+    const { listing, abilities } = this;
+    const stretches = listing === undefined ? [] : stretchesOf(listing);
+    const hours = expiredHours(this.#hours, stretches, this.#task.keepMs, (base) => isUsable(base.manifest, abilities));
     this.#expired = new Map(hours.map(hourFolder).map((folder) => [folder, this.#expired.get(folder) ?? this.#now()]));
   }
 
@@ -114,13 +152,6 @@ export class Keeper {
       ...this.#listing,
       runs: this.#listing.runs.filter((run) => hourFolder(run) !== hourFolder(hour)),
     };
-  }
-
-  /** Those are written meanwhile, and count through `stored`. */
-  #isAfter({ part, hour }: Hour, last: Run | undefined): boolean {
-    if (part.clusterID !== this.#task.cluster.id) return false;
-    if (last === undefined) return true;
-    return part.begin === last.part.begin ? hour > last.hour : part.begin > last.part.begin;
   }
 
   /** Only of the cluster IDs that this EtcdCluster has had. */
@@ -133,15 +164,32 @@ export class Keeper {
       );
     }
     const own = [this.#task.cluster.id, ...this.#task.earlierIDs];
-    return { ...index, hours: index.hours.filter(({ part }) => own.includes(part.clusterID)) };
+    const hours = index.hours.filter(({ part }) => own.includes(part.clusterID));
+    return { ...index, hours, keySets: index.keySets.filter(({ clusterID }) => own.includes(clusterID)) };
   }
 
-  async #markDivergent(voids: readonly Void[]): Promise<void> {
+  /** Resolves to all key sets of the history. */
+  async #markKeys(marked: Index['keySets']): Promise<readonly KeySet[]> {
+    const { cluster, recipients } = this.#task;
+    const own = keySetOf(recipients);
+    const isMarked = marked.some(({ clusterID, keys }) => clusterID === cluster.id && same(keys, own));
+    if (own.length > 0 && !isMarked) await mark(this.#shelf, keysMarker(cluster.id, own));
+    return [own, ...marked.map(({ keys }) => keys)];
+  }
+
+  /** The time of the marker lies behind all segments so far, also if an earlier recorder had a clock that was ahead. */
+  async #markDivergent(voids: readonly Void[], hours: readonly Hour[]): Promise<void> {
     const { cluster, divergent } = this.#task;
     const isMarked = ({ id, equalRevision }: RecordTask['divergent'][number]): boolean =>
       voids.some((each) => each.clusterID === cluster.id && each.id === id && each.equalRevision === equalRevision);
+    const now = this.#shelf.now();
     for (const member of divergent.filter((each) => !isMarked(each))) {
-      await mark(this.#shelf, voidMarker({ ...member, clusterID: cluster.id, time: Date.now() }));
+      const recent = await this.#shelf.runs(
+        hours.filter(({ hour }) => hour >= hourAt(now)),
+        [],
+      );
+      const time = Math.max(now, ...recent.map(({ end }) => end.time));
+      await mark(this.#shelf, voidMarker({ ...member, clusterID: cluster.id, time }));
     }
   }
 }

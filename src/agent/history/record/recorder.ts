@@ -71,6 +71,8 @@ export class Recorder {
   #cutter: Cutter | undefined;
   /** The store has all writes before this time. */
   #completeTime = 0;
+  /** When this recorder found that the newest writes have no base. */
+  #baseMissingSince: number | undefined;
   #isDue = false;
 
   constructor(task: RecordTask, tools: RecordTools) {
@@ -83,7 +85,7 @@ export class Recorder {
     this.#uploads = new Uploads(this.#troubles, tools.waitingBytes, (run) => {
       this.#keeper.stored(run);
       this.#succession.lookSoon();
-      this.#completeTime = Math.max(this.#completeTime, run.end.time);
+      this.#completeFor(run.end.time);
       if (this.#isDue) this.#cutIfFree();
     });
   }
@@ -97,6 +99,7 @@ export class Recorder {
       const starting = this.#troubles.outlast('listing', () =>
         this.#succession.look().then(() => this.#keeper.start()),
       );
+      // Rejects only with the abort itself.
       const stopped = aborted(stopping).catch(() => undefined);
       const last = await Promise.race([starting, stopped]);
       if (stopping.aborted) return;
@@ -120,16 +123,22 @@ export class Recorder {
     if (!this.#isDue) this.#cutter?.cutIfDue();
   }
 
+  /** Never goes back, unless the clock has. */
+  #completeFor(time: number): void {
+    this.#completeTime = this.#completeTime > Date.now() ? time : Math.max(this.#completeTime, time);
+  }
+
   #continue(part: Part, end: Segment): Position {
     const position = { revision: end.last, digest: () => end.digest, time: end.time };
     this.#completeTime = end.time;
-    this.#cutInto(new Chain(this.#shelf, this.#task.recipients, part, end), position, end.member);
+    const latest = Math.max(end.time, end.late?.until ?? 0);
+    this.#cutInto(new Chain(this.#shelf, this.#task.recipients, part, end), position, end.member, latest);
     return position;
   }
 
-  #cutInto(chain: Chain, position: Position, member: string): Cutter {
+  #cutInto(chain: Chain, position: Position, member: string, latest?: number): Cutter {
     this.#part = chain.part;
-    this.#cutter = new Cutter(position, member, (batch) => this.#uploads.add(chain, batch));
+    this.#cutter = new Cutter(position, member, (batch) => this.#uploads.add(chain, batch), latest);
     return this.#cutter;
   }
 
@@ -139,15 +148,17 @@ export class Recorder {
       begin: (cause, position, member) => {
         this.#cutter?.cutRest();
         // Parts are ordered by this time, also if the clock of this node is behind that of the last one.
-        const begin = Math.max(position.time, (this.#part?.begin ?? 0) + 1);
+        const latest = Math.max(this.#keeper.latestBegin, this.#part?.begin ?? 0, this.#cutter?.latestTime ?? 0);
+        const begin = Math.max(position.time, latest + 1);
         const chain = new Chain(this.#shelf, recipients, { clusterID: cluster.id, begin, cause });
         this.#cutInto(chain, position, member).cut();
       },
       hear: (entries, position, member) => this.#cutter?.hear(entries, position, member),
       complete: (time) => {
-        this.#cutter?.complete(time);
-        if (this.#uploads.isEmpty) this.#completeTime = Math.max(this.#completeTime, this.#cutter?.cutTime ?? 0);
+        this.#cutter?.complete(time, Date.now());
+        if (this.#uploads.isEmpty && this.#cutter !== undefined) this.#completeFor(this.#cutter.cutTime);
       },
+      connected: (version) => (this.#keeper.etcdVersion = version),
       room: () => this.#uploads.room(),
       pause: (ms) => (this.#uploads.isEmpty ? standStill(ms) : delay(ms)),
       trouble: (error) =>
@@ -170,6 +181,7 @@ export class Recorder {
       await this.#troubles.outlast('listing', () => (listsAll ? keeper.listAll() : keeper.listSnapshots()));
       if (listedAt === -Infinity) this.#report();
       if (listsAll) listedAt = performance.now();
+      this.#noteUnreadable();
       this.#reachSnapshots();
       this.#succession.lookSoon();
       await keeper.deleteOld().then(
@@ -186,6 +198,12 @@ export class Recorder {
     }
   }
 
+  #noteUnreadable(): void {
+    const { unreadable } = this.#shelf;
+    if (unreadable === undefined) this.#troubles.clear('reading');
+    else this.#troubles.note('reading', unreadable);
+  }
+
   #reachSnapshots(): void {
     for (const { manifest } of this.#keeper.listing?.snapshots ?? []) {
       const time = milliseconds(manifest.completionTime);
@@ -194,14 +212,25 @@ export class Recorder {
   }
 
   #state(): HistoryState {
-    const { listing, expired } = this.#keeper;
+    const { listing, expired, abilities, storedSnapshots } = this.#keeper;
+    const nothing = { runs: [], voids: [], snapshots: [], now: Date.now() };
+    const stored = storedStateOf(listing ?? nothing, this.#task.cluster.id, expired, abilities);
     return withoutUndefined<HistoryState>({
       time: exactly(Date.now()),
-      ...storedStateOf(listing ?? { runs: [], voids: [], snapshots: [] }, this.#task.cluster.id, expired),
+      ...stored,
+      needsBaseSince: this.#needsBaseSince(stored.needsBaseSince),
+      storedSnapshots,
       completeTime: listing === undefined || this.#completeTime === 0 ? undefined : exactly(this.#completeTime),
       replacedBy: this.#succession.found,
       trouble: this.#troubles.worst(this.#tools.pace.lineMs),
     });
+  }
+
+  /** The snapshots so far are gone, or of no use. So the operator must not wait for this recorder to find one of them. */
+  #needsBaseSince(earliest: string | undefined): string | undefined {
+    const now = Date.now();
+    this.#baseMissingSince = earliest === undefined ? undefined : Math.min(this.#baseMissingSince ?? now, now);
+    return earliest && exactly(Math.max(milliseconds(earliest), this.#baseMissingSince ?? 0));
   }
 
   /** Before the first list, a line would say that nothing can be restored. */

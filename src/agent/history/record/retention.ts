@@ -1,27 +1,90 @@
 // Which hours of a history can go. Pure.
 // Danger avoided: a wrong clock or a missing snapshot makes the recorder delete the only way back.
 import { milliseconds } from '../../../values/time.ts';
-import { hourAt, hourFolder, type Hour } from '../names.ts';
-import type { Run } from '../runs.ts';
-import type { Stretch } from '../stretches.ts';
+import { hourAt, hourFolder, partName, type Hour } from '../names.ts';
+import { maxSegmentDistanceMs, type Run } from '../runs.ts';
+import { contains, intersection, union, widen } from '../spans.ts';
+import { withBases, type Base, type Stretch } from '../stretches.ts';
 
-/** The oldest first. Ages count from the newest segment. While nothing can be restored, nothing goes: a base possibly comes back. */
-export function expiredHours(hours: readonly Hour[], stretches: readonly Stretch[], keepMs: number): readonly Hour[] {
+/**
+ * In the order in which they were written, whatever their names say. While nothing can be restored, nothing goes: a base possibly comes back. `isUsable`: the bases that the status counts.
+ * What the others need stays too, because another version of etcd or another key opens them.
+ */
+export function expiredHours(
+  hours: readonly Hour[],
+  stretches: readonly Stretch[],
+  keepMs: number,
+  isUsable: (base: Base) => boolean = () => true,
+): readonly Hour[] {
+  const horizon = confirmedTime(stretches) - keepMs;
+  if (stretches.every(({ bases }) => bases.length === 0) || horizon <= 0) return [];
+  const views = [stretches, withBases(stretches, isUsable)];
+  const needed = new Set(views.flatMap((view) => neededRuns(view, horizon)).map(hourFolder));
+  const runs = stretches.flatMap((stretch) => stretch.runs);
+  const lastNumber = new Map(runs.toSorted((a, b) => a.number - b.number).map((run) => [hourFolder(run), run.number]));
+  const numberOf = (hour: Hour): number => lastNumber.get(hourFolder(hour)) ?? -1;
+  return hours
+    .filter((hour) => !needed.has(hourFolder(hour)) && isOld(hour, stretches, horizon))
+    .sort((a, b) => a.part.begin - b.part.begin || numberOf(a) - numberOf(b));
+}
+
+/** A longer pause between two segments adds nothing to the age of the history, until a snapshot confirms it. */
+const maxPauseMs = 30 * 60_000;
+
+/**
+ * Ages count from the newest segment. But a clock that jumps ahead looks like a hibernation, so a long pause counts only once a snapshot has
+ * begun behind it: that has its time from the operator.
+ */
+function confirmedTime(stretches: readonly Stretch[]): number {
+  const until = stretches.at(-1)?.until ?? 0;
+  const starts = stretches.flatMap(({ bases }) => bases.map(({ manifest }) => milliseconds(manifest.startTime)));
+  const from = Math.min(Math.max(0, ...starts), until);
+  const recorded = stretches.flatMap(({ part, since, runs }) => [
+    // Hours that are deleted were no pause.
+    { from: part.begin, until: since },
+    ...runs.map((run) => ({ from: run.since, until: run.end.time })),
+  ]);
+  const confirmed = intersection(union(recorded, maxPauseMs), [{ from, until }]);
+  return confirmed.reduce((time, span) => time + span.until - span.from, from);
+}
+
+/** An hour that a wrong clock has named too late is old as soon as a segment behind it is, by the clock that came last. */
+function isOld(hour: Hour, stretches: readonly Stretch[], horizon: number): boolean {
+  if (hour.hour < hourAt(horizon)) return true;
+  const isOfHour = (run: Run): boolean => run.hour === hour.hour;
+  const owners = stretches.filter(({ part, runs }) => partName(part) === partName(hour.part) && runs.some(isOfHour));
+  const goesOnBeforeHorizon = ({ periods }: Stretch): boolean => {
+    const { runs = [] } = periods.at(-1) ?? {};
+    return !runs.some(isOfHour) && runs.some(({ since }) => since < horizon);
+  };
+  return owners.length > 0 && owners.every(goesOnBeforeHorizon);
+}
+
+function neededRuns(stretches: readonly Stretch[], horizon: number): readonly Run[] {
   const restorable = stretches.filter(({ bases }) => bases.length > 0);
-  const horizon = (stretches.at(-1)?.until ?? 0) - keepMs;
-  if (restorable.length === 0 || horizon <= 0) return [];
-  const kept = restorable.filter((stretch) => stretch.until >= horizon || stretch === restorable.at(-1));
-  const needed = new Set(kept.flatMap((stretch) => neededRuns(stretch, horizon)).map(hourFolder));
-  return hours.filter((hour) => hour.hour < hourAt(horizon) && !needed.has(hourFolder(hour)));
+  const kept = restorable.filter((stretch) => stretch.times.until >= horizon || stretch === restorable.at(-1));
+  // Without its first part, a timeline would count as a continuation of the one before.
+  const firstParts = stretches.filter(
+    ({ part, timeline }) =>
+      part.begin === timeline.begin &&
+      kept.some((each) => each.timeline.clusterID === timeline.clusterID && each.timeline.begin < timeline.begin),
+  );
+  return [
+    ...kept.flatMap((stretch) => fromBase(stretch, horizon)),
+    ...firstParts.flatMap(({ runs }) => runs.slice(-1)),
+  ];
 }
 
 /** From the base of the oldest moment that is kept. */
-function neededRuns({ bases, runs }: Stretch, horizon: number): readonly Run[] {
+function fromBase({ bases, runs, periods }: Stretch, horizon: number): readonly Run[] {
   const base = bases.findLast(({ from }) => from <= horizon) ?? bases[0];
   if (base === undefined) return runs;
   const began = milliseconds(base.manifest.startTime);
-  const first = runs.findLastIndex(
-    ({ after, since }) => after < base.revision || (after === base.revision && since <= began),
-  );
-  return runs.slice(Math.max(first, 0));
+  // The times of a clock that was behind are before the snapshot, although its segments came later.
+  const possible = periods.slice(base.period);
+  const period =
+    possible.find(({ observed }) => observed.some((span) => contains(widen(span, maxSegmentDistanceMs), began))) ??
+    possible.find((each) => each.runs.some(({ end }) => end.time >= began));
+  const first = period?.runs.findLast(({ after, since }) => after <= base.revision && since <= began);
+  return runs.slice(first === undefined ? 0 : runs.indexOf(first));
 }

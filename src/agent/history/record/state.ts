@@ -1,49 +1,90 @@
 // What the recorder says about the history in the store. Pure.
+import { listedSpans } from '../../../crd/listed-spans.ts';
+import { minorOf } from '../../../etcd/versions.ts';
+import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { hourFolder } from '../names.ts';
+import { hourFolder, type Span } from '../names.ts';
+import { overviewOf } from '../overview.ts';
 import type { HistoryState, Interruption } from '../record-task.ts';
-import { overviewOf, stretchesOf, type Listing, type Stretch } from '../stretches.ts';
+import { recoveryWindows, type RecoveryWindow } from '../recovery-windows.ts';
+import { difference, intersection, union } from '../spans.ts';
+import { stretchesOf, withBases, type Base, type Listing, type Stretch } from '../stretches.ts';
+import { isReadableBy, isUsable, writtenBy, type Abilities } from '../usable-bases.ts';
 
-type Stored = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'trouble'>;
+type Stored = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'trouble' | 'storedSnapshots'>;
 
 export const exactly = (time: number): string => new Date(time).toISOString();
 
-const most = 16;
-
 /** `clusterID`: of the cluster that runs. `expired`: folders of hours that are outside of the range, but still need their base. */
-export function storedStateOf(listing: Listing, clusterID: string, expired: ReadonlySet<string> = new Set()): Stored {
+export function storedStateOf(
+  listing: Listing,
+  clusterID: string,
+  expired: ReadonlySet<string> = new Set(),
+  abilities: Abilities = { keySets: [], version: undefined },
+): Stored {
   const stored = stretchesOf(listing);
   const runs = listing.runs.filter((run) => !expired.has(hourFolder(run)));
-  const stretches = runs.length === listing.runs.length ? stored : stretchesOf({ ...listing, runs });
-  const { span, interruptions, late } = overviewOf(stretches);
+  const kept = runs.length === listing.runs.length ? stored : stretchesOf({ ...listing, runs });
+  const usable = (all: readonly Stretch[], version = abilities.version) =>
+    withBases(all, ({ manifest }) => isUsable(manifest, { ...abilities, version }));
+  const offeredWith = (version?: string) => inBoth(usable(kept, version), usable(stored, version));
+  const stretches = usable(kept);
+  const { span, interruptions, late } = overviewOf(stretches, offeredWith());
   const newest = stretches.findLast(({ part }) => part.clusterID === clusterID);
-  const oldest = stored.flatMap(({ bases }) => bases).toSorted((a, b) => a.from - b.from)[0];
+  const [oldest] = stored.flatMap(({ bases }) => bases).sort((a, b) => startOf(a) - startOf(b));
   return withoutUndefined<Stored>({
     from: span && exactly(span.from),
     until: span && exactly(span.until),
-    interruptions: interruptions.slice(-most).map(({ from, until, cause }) =>
+    interruptions: interruptions.slice(-listedSpans).map(({ from, until, cause }) =>
       withoutUndefined<Interruption>({
         from: exactly(from),
         until: until === undefined ? until : exactly(until),
         cause,
       }),
     ),
-    late: late.slice(-most).map(({ from, until }) => ({ from: exactly(from), until: exactly(until) })),
+    late: late.slice(-listedSpans).map(exactSpan),
+    newerVersions: newerVersionsOf(kept, abilities.version, offeredWith),
     bytes: listing.runs.reduce((sum, { bytes }) => sum + bytes, 0),
     oldestBase: oldest?.manifestName,
     ...(newest === undefined ? {} : ofNewest(newest)),
   });
 }
 
-function ofNewest({
-  bases,
-  runs,
-  last,
-  basesSince,
-}: Stretch): Pick<Stored, 'revision' | 'newestBase' | 'needsBaseSince'> {
-  const [base, revision] = [bases.at(-1), String(last)];
-  if (base === undefined) return { revision, needsBaseSince: exactly(basesSince) };
+const startOf = ({ manifest }: Base): number => milliseconds(manifest.startTime);
+
+const exactSpan = ({ from, until }: Span) => ({ from: exactly(from), until: exactly(until) });
+
+/** A restore sees the expired hours too, until they are deleted. They can put a time in doubt. */
+function inBoth(kept: readonly Stretch[], stored: readonly Stretch[]): readonly RecoveryWindow[] {
+  const accepted = union(recoveryWindows(stored));
+  return recoveryWindows(kept).flatMap((window) =>
+    intersection([window], accepted).map((span) => ({ ...window, ...span })),
+  );
+}
+
+/** After a downgrade: the times that only a newer minor version can restore. */
+function newerVersionsOf(
+  stretches: readonly Stretch[],
+  own: string | undefined,
+  offeredWith: (version: string) => readonly Span[],
+): Stored['newerVersions'] {
+  if (own === undefined) return undefined;
+  const tooNew = stretches.flatMap(({ bases }) => bases).filter(({ manifest }) => !isReadableBy(manifest, own));
+  const minors = [...new Set(tooNew.flatMap(({ manifest }) => minorOf(writtenBy(manifest)) ?? []))].sort();
+  const found = minors.flatMap((version, at) => {
+    const older = at === 0 ? own : `${minors[at - 1]}.0`;
+    const added = difference(union(offeredWith(`${version}.0`)), offeredWith(older));
+    return added.map((span) => ({ ...exactSpan(span), version }));
+  });
+  return found.length === 0 ? undefined : found.slice(-listedSpans);
+}
+
+function ofNewest({ bases, runs, last, times }: Stretch): Pick<Stored, 'revision' | 'newestBase' | 'needsBaseSince'> {
+  const base = bases.at(-1);
+  const revision = String(last);
+  if (base === undefined) return { revision, needsBaseSince: exactly(times.from) };
   const bytes = runs.filter(({ end }) => end.last > base.revision).reduce((sum, run) => sum + run.bytes, 0);
   const transactions = Number(last - base.revision);
-  return { revision, newestBase: { manifest: base.manifestName, time: exactly(base.from), transactions, bytes } };
+  const time = exactly(milliseconds(base.manifest.completionTime));
+  return { revision, newestBase: { manifest: base.manifestName, time, transactions, bytes } };
 }

@@ -6,7 +6,7 @@ import { isRefusal } from '../follow/source.ts';
 import type { HistoryState } from '../record-task.ts';
 
 /** What loses writes comes first. */
-const works = ['packing', 'writing', 'marking', 'following', 'fencing', 'listing', 'deleting'] as const;
+const works = ['packing', 'writing', 'marking', 'following', 'fencing', 'listing', 'reading', 'deleting'] as const;
 
 type Work = (typeof works)[number];
 
@@ -63,6 +63,7 @@ const doings: Readonly<Record<Work, string>> = {
   fencing: 'stop the writes of etcd',
   following: 'read from etcd',
   listing: 'list the history',
+  reading: 'read the newest snapshot',
   deleting: 'delete old writes',
 };
 

@@ -38,7 +38,8 @@ async function started(history: WrittenHistory, more: Partial<RecordTask> = {}):
   return keeper;
 }
 
-const stateOf = ({ listing, expired }: Keeper) => listing && storedStateOf(listing, 'cafe', expired);
+const stateOf = ({ listing, expired, abilities }: Keeper) =>
+  listing && storedStateOf(listing, 'cafe', expired, abilities);
 
 /** The hours that are left, counted from the first one. */
 async function kept(history: WrittenHistory, more: Partial<RecordTask> = {}): Promise<readonly number[]> {
@@ -69,8 +70,10 @@ test('a restore that has begun in the range keeps its base and its segments for 
   const moment = { target: 'Time', time: at(hour) } as const;
   expect(stateOf(keeper)).toMatchObject({ oldestBase: first, from: exactly(at(1901)) });
   now += 10 * graceMs;
-  // After a hibernation, the newest segment is days later at once.
+  // After a hibernation, the newest segment and a new base are days later at once.
   keeper.stored(await part.upTo(100 * hour, 111));
+  history.snapshot(100 * hour - 2, 111);
+  await keeper.listSnapshots();
   for (const ms of [0, graceMs - 1]) {
     now += ms;
     await keeper.deleteOld();
@@ -101,7 +104,7 @@ test('the last moments that can be restored stay, however old they are', async (
   const history = new WrittenHistory();
   await hours(history, 0, 1);
   history.snapshot(1900, 101);
-  await hours(history, 5, 10);
+  await hours(history, 1.5, 10);
   expect(await kept(history)).toEqual([0, 1, 7, 8, 9, 10]);
 });
 
@@ -155,4 +158,57 @@ test('a history of a newer format is left alone', async () => {
   const history = new WrittenHistory();
   history.store.objects.set(`${history.shelf.folder}index/2_cafe`, Buffer.alloc(1));
   await expect(started(history)).rejects.toMatchObject({ reason: 'SnapshotTooNew' });
+});
+
+test('one segment of a clock that is 27 days ahead expires nothing', async () => {
+  const history = new WrittenHistory();
+  const part = await hours(history, 0, 3);
+  for (const when of [0, 1, 2]) history.snapshot(when * hour + 1900, 101 + when * 2);
+  await part.upTo(27 * 24 * hour, 106);
+  expect(await kept(history)).toEqual([0, 1, 2, 3, 0]);
+});
+
+test('an hour that a wrong clock has named goes with its neighbors', async () => {
+  const history = new WrittenHistory();
+  const part = await history.part(0, 100);
+  await part.upTo(20 * hour, 100);
+  await part.upTo(10, 100, { late: { from: at(9), until: at(11) } });
+  for (let half = 1; half <= 12; half += 1) await part.upTo((half / 2) * hour, 100 + half);
+  history.snapshot(2 * hour + 1900, 105);
+  expect(await kept(history)).toEqual([2, 3, 4, 5, 6]);
+});
+
+test('a new recorder continues the part that reaches furthest', async () => {
+  const history = new WrittenHistory();
+  const part = await history.part(0, 100);
+  await history.part(30, 110, { cause: 'Compacted' });
+  const { end } = await part.upTo(60, 120);
+  expect((await new Keeper(history.shelf, task).start())?.end).toEqual(end);
+});
+
+test('after a downgrade, the state asks for a base, and says which times need the newer version', async () => {
+  const history = new WrittenHistory();
+  await hours(history, 0, 5);
+  const old = history.snapshot(1900, 101, { etcdVersion: '3.6.18', storageVersion: '3.6.0' });
+  const keeper = await started(history);
+  keeper.etcdVersion = '3.5.37';
+  expect(stateOf(keeper)).toHaveProperty('needsBaseSince');
+  expect(stateOf(keeper)).not.toHaveProperty('from');
+  history.snapshot(4 * hour + 1900, 109, { etcdVersion: '3.5.37', storageVersion: '3.5.0' });
+  await keeper.listAll();
+  const newerVersions = [{ from: exactly(at(1901)), until: exactly(at(4 * hour + 1901) - 1), version: '3.6' }];
+  expect(stateOf(keeper)).toMatchObject({ from: exactly(at(4 * hour + 1901)), newerVersions, oldestBase: old });
+  expect(await kept(history)).toEqual([0, 1, 2, 3, 4, 5]);
+});
+
+test('a snapshot for another key is no base, and retention keeps the writes behind the one before it', async () => {
+  const history = new WrittenHistory();
+  await hours(history, 0, 6);
+  const manifest = history.snapshot(1900, 101, {}, ['age1online', 'age1offline']);
+  history.snapshot(2 * hour + 1900, 105, {}, ['age1offline']);
+  const settings = { recipients: ['age1online'] };
+  expect(stateOf(await started(history, settings))).toMatchObject({ newestBase: { manifest } });
+  expect(await kept(history, settings)).toEqual([0, 1, 2, 3, 4, 5, 6]);
+  // The history has had this key, so its snapshots still count.
+  expect(stateOf(await started(history, { recipients: ['age1new'] }))).toMatchObject({ newestBase: { manifest } });
 });

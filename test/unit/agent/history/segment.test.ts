@@ -117,5 +117,10 @@ test('a name reads back as it was written, and one that is cut short is not ours
 
 test('a newer format is noticed, and other files are not', () => {
   expect(indexIn(['index/2_cafe_x']).hasNewerFormat).toBe(true);
-  expect(indexIn(['index/.DS_Store', 'index/1_cafe_x'])).toEqual({ hours: [], voids: [], hasNewerFormat: false });
+  expect(indexIn(['index/.DS_Store', 'index/1_cafe_x'])).toEqual({
+    hours: [],
+    voids: [],
+    keySets: [],
+    hasNewerFormat: false,
+  });
 });

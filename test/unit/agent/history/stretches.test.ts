@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { Chain, mark } from '../../../../src/agent/history/chain.ts';
 import { voidMarker } from '../../../../src/agent/history/names.ts';
+import { overviewOf } from '../../../../src/agent/history/overview.ts';
 import { entriesOf } from '../../../../src/agent/history/reader.ts';
-import { overviewOf } from '../../../../src/agent/history/stretches.ts';
 import { allOf, at, WrittenHistory, WrittenPart } from '../../../support/histories.ts';
 
 const time = (second: number) => ({ target: 'Time', time: at(second) }) as const;

@@ -1,0 +1,38 @@
+// Splits a chain of segments where the clock of the recorder went back. Times can be compared only within such a period. Pure.
+import { clockSlackMs } from '../../values/time.ts';
+import { followsClockStep, type Span } from './names.ts';
+import { maxSegmentDistanceMs, splitWhere, type Run } from './runs.ts';
+import { union, widen } from './spans.ts';
+
+export interface ClockPeriod {
+  readonly runs: readonly Run[];
+  /** When a recorder ran, by its own clock. Between these spans none ran, or the clock jumped ahead. */
+  readonly observed: readonly Span[];
+  /** Times at which the recorder was behind. */
+  readonly late: readonly Span[];
+}
+
+/** `now`: a recorder that began to run in the future had a wrong clock, so it has observed nothing. */
+export const clockPeriodsOf = (chain: readonly Run[], now: number): readonly ClockPeriod[] =>
+  splitWhere(chain, ({ end }, { late }) => followsClockStep(end, late)).map((runs) => ({
+    runs,
+    observed: union(
+      runs.map(({ since, end }) => ({ from: since, until: end.time })),
+      maxSegmentDistanceMs,
+    ).filter(({ from }) => from <= now + clockSlackMs),
+    late: union(runs.flatMap(({ late }) => late ?? [])).map((span) => widen(span, -1)),
+  }));
+
+export const observedIn = (periods: readonly ClockPeriod[]): readonly Span[] =>
+  periods.flatMap(({ observed }) => observed);
+
+/**
+ * When a write with this revision and this time was made at the latest, as far as a clock that was ahead shows: by a later period, or by a
+ * last segment that lies in the future.
+ */
+export function correctedTime(periods: readonly ClockPeriod[], revision: bigint, time: number, now: number): number {
+  const own = periods.findIndex(({ runs }) => runs.some(({ end }) => end.last >= revision));
+  const next = periods[own + 1]?.runs[0];
+  if (next !== undefined) return Math.min(time, next.since);
+  return time - Math.max(0, (periods.at(-1)?.runs.at(-1)?.end.time ?? now) - now);
+}

@@ -1,0 +1,47 @@
+// The recovery windows as the status shows them: one range, and what is missing in it. Pure.
+import type { Span } from './names.ts';
+import type { Cause } from './record-task.ts';
+import { recoveryWindows, type RecoveryWindow } from './recovery-windows.ts';
+import { gapsIn, overlap, union, widen } from './spans.ts';
+import { firstTimeOf, type Stretch } from './stretches.ts';
+
+/** The ends of interruptions and late spans are the nearest times that can be restored. */
+export interface Overview {
+  /** Absent if nothing can be restored. */
+  readonly span?: Span;
+  /** The last one has no end if the newest stretch has no base. */
+  readonly interruptions: readonly { readonly from: number; readonly until?: number; readonly cause: Cause }[];
+  /** The store has the writes, but not their times. */
+  readonly late: readonly Span[];
+}
+
+/** `windows`: those of the stretches, or a part of them. */
+export function overviewOf(stretches: readonly Stretch[], windows = recoveryWindows(stretches)): Overview {
+  const offered = union(windows);
+  const [first] = offered;
+  const last = offered.at(-1);
+  if (first === undefined || last === undefined) return { interruptions: [], late: [] };
+  const gaps = gapsIn(offered).map((gap) => {
+    const next = windows.findLast(({ from }) => from === gap.until + 1);
+    return { span: widen(gap, 1), cause: next && causeOf(gap, next, stretches) };
+  });
+  const closed = gaps.flatMap(({ span, cause }) => (cause === undefined ? [] : [{ ...span, cause }]));
+  const newest = stretches.at(-1);
+  const isOpen = newest?.bases.length === 0;
+  const open = isOpen ? [{ from: last.until, cause: firstCauseAfter(last.until, stretches) ?? newest.cause }] : [];
+  return {
+    span: { from: first.from, until: last.until },
+    interruptions: [...closed, ...open],
+    late: gaps.filter(({ cause }) => cause === undefined).map(({ span }) => span),
+  };
+}
+
+/** Undefined: the stretch behind the gap has all writes of the gap, and only their times are in doubt. */
+function causeOf(gap: Span, { stretch, period }: RecoveryWindow, all: readonly Stretch[]): Cause | undefined {
+  if (!stretch.bases.some((base) => firstTimeOf(base, period) < gap.from))
+    return firstCauseAfter(gap.from - 1, all, gap.until + 1) ?? stretch.cause;
+  return all.some(({ timeline }) => timeline !== stretch.timeline && overlap(timeline, gap)) ? 'Overlap' : undefined;
+}
+
+const firstCauseAfter = (time: number, all: readonly Stretch[], until = Infinity): Cause | undefined =>
+  all.filter(({ since }) => time < since && since <= until).sort((a, b) => a.since - b.since)[0]?.cause;

@@ -1,0 +1,58 @@
+// Decides which times can be restored. The status, the retention and each restore use this one function. Pure.
+// Danger avoided: after a wrong clock or a second recorder, a restore to a time brings the data of another time, and nobody notices.
+import { clockSlackMs } from '../../values/time.ts';
+import { observedIn, type ClockPeriod } from './clock-periods.ts';
+import type { Span } from './names.ts';
+import { maxSegmentDistanceMs } from './runs.ts';
+import { difference, gapsIn, intersection, overlap, union, widen } from './spans.ts';
+import { firstTimeOf, type Stretch } from './stretches.ts';
+
+/** Each time in the span can be restored from this stretch. */
+export interface RecoveryWindow extends Span {
+  readonly stretch: Stretch;
+  /** The index of the clock period that has these times. */
+  readonly period: number;
+}
+
+/** Where windows overlap, they are of one timeline, and the last one counts. `all`: as `stretchesOf` orders them. */
+export const recoveryWindows = (all: readonly Stretch[]): readonly RecoveryWindow[] =>
+  all.flatMap((stretch, at) => {
+    const further = all.slice(at + 1).filter(({ timeline }) => timeline === stretch.timeline);
+    if (further.some((other) => isClockBehind(stretch, other))) return [];
+    const otherTimelines = all.map(({ timeline }) => timeline).filter((timeline) => timeline !== stretch.timeline);
+    const observedFurther = further.flatMap(({ periods }) => observedIn(periods));
+    const observedByAny = union(all.flatMap(({ periods }) => observedIn(periods)));
+    return stretch.periods.flatMap((own, period) => {
+      const bounds = {
+        from: Math.min(...stretch.bases.map((base) => firstTimeOf(base, period))),
+        until: Math.min(stretch.until, stretch.timeline.until),
+      };
+      const observedLater = [...observedIn(stretch.periods.slice(period + 1)), ...observedFurther];
+      const covered = intersection(coveredBy(own, observedLater, observedByAny), [bounds]);
+      const doubtful = [...own.late, ...shownTwice(own, stretch.periods), ...observedFurther, ...otherTimelines];
+      return difference(covered, doubtful).map((span) => ({ ...span, stretch, period }));
+    });
+  });
+
+/**
+ * The observed times, and the gaps between them in which no recorder ran. If a later recorder ran in a gap, the clock has jumped ahead there,
+ * and all times behind the gap are wrong.
+ */
+function coveredBy({ observed }: ClockPeriod, later: readonly Span[], byAny: readonly Span[]): readonly Span[] {
+  const gaps = gapsIn(observed);
+  const jump = gaps.find((gap) => later.some((span) => overlap(span, gap)));
+  const idle = gaps.filter((gap) => !byAny.some((span) => overlap(span, gap)));
+  return union([...observed, ...idle].filter(({ from }) => from < (jump?.from ?? Infinity)));
+}
+
+/** Times that the clocks have shown twice. A short jump ahead looks like a quiet minute, so the margin is that long. */
+const shownTwice = (own: ClockPeriod, all: readonly ClockPeriod[]): readonly Span[] =>
+  intersection(own.observed, observedIn(all.filter((other) => other !== own))).map((span) =>
+    widen(span, maxSegmentDistanceMs),
+  );
+
+/** The stretch has a revision before the other recorder saw it. So its clock stood still, as that of a paused machine does. */
+function isClockBehind({ runs, last, until }: Stretch, other: Stretch): boolean {
+  const reachedAt = Math.max(until, runs.at(-1)?.late?.until ?? 0);
+  return other.runs.some(({ end }) => end.last < last && end.time > reachedAt + clockSlackMs);
+}

@@ -1,0 +1,84 @@
+// Groups branches into timelines, and orders both. In one timeline, a revision always has the same data. Each restore begins another one,
+// and so do volumes that go back in time. Pure.
+// Danger avoided: what a stale recorder wrote last, or under a clock that was ahead, counts as the newest data.
+import type { Branch } from './branches.ts';
+import { clockPeriodsOf, observedIn, type ClockPeriod } from './clock-periods.ts';
+import type { Span } from './names.ts';
+import { maxSegmentDistanceMs, splitWhere } from './runs.ts';
+import { contains, widen } from './spans.ts';
+
+/** Its times are those at which a recorder saw its first and its last revision. */
+export interface Timeline extends Span {
+  readonly clusterID: string;
+  /** That of its first part. A recorder chooses it later than all times that it knows of the timeline before, whatever its clock says. */
+  readonly begin: number;
+  readonly last: bigint;
+}
+
+export interface PlacedBranch extends Branch {
+  /** The same object for all of its branches. */
+  readonly timeline: Timeline;
+  readonly periods: readonly ClockPeriod[];
+}
+
+/** Revisions decide, because they need no clock. */
+export const byProgress = (a: Pick<Branch, 'last' | 'until'>, b: Pick<Branch, 'last' | 'until'>): number =>
+  Number(a.last - b.last) || a.until - b.until;
+
+/** Of the timelines of one cluster ID, that with the highest value is the current one. */
+export const recencyOf = ({ begin, until }: Timeline): number => Math.max(begin, until);
+
+/** The timeline that ends last comes last, and in each timeline the branch that reaches furthest. */
+export function inTimelines(branches: readonly Branch[], now: number): readonly PlacedBranch[] {
+  const clusters = [...Map.groupBy(branches, ({ part }) => part.clusterID).values()].map((ofCluster) => {
+    const all = ofCluster.toSorted((a, b) => a.part.begin - b.part.begin || Number(a.after - b.after));
+    return splitWhere(all, (previous, next) => beginsTimeline(next, previous, all))
+      .flatMap((group) => place(group, now))
+      .sort((a, b) => recencyOf(a.timeline) - recencyOf(b.timeline));
+  });
+  const endOf = (cluster: readonly PlacedBranch[]): number => cluster.at(-1)?.timeline.until ?? 0;
+  return clusters.sort((a, b) => endOf(a) - endOf(b)).flat();
+}
+
+const beginsTimeline = (branch: Branch, previous: Branch, all: readonly Branch[]): boolean =>
+  branch.part.begin !== previous.part.begin &&
+  branch.part.cause === 'Diverged' &&
+  // Only the member before had other data, and its writes do not count.
+  !(branch.cause === 'MemberDiverged' && branch.after >= previous.last) &&
+  !all.some((other) => isDuplicate(branch, other));
+
+/** A stale recorder finds a divergence that its successor has found before, and then records the same writes for a while. */
+const isDuplicate = (branch: Branch, other: Branch): boolean =>
+  other.part.cause === 'Diverged' &&
+  other.part.begin < branch.part.begin &&
+  other.last >= branch.last &&
+  other.until >= Math.max(branch.until, branch.part.begin) &&
+  other.runs.some(
+    ({ since, after, end }) =>
+      after <= branch.after &&
+      branch.after <= end.last &&
+      contains(widen({ from: since, until: end.time }, maxSegmentDistanceMs), branch.since),
+  );
+
+const numberOf = ({ runs }: Branch): number => runs[0]?.number ?? 0;
+
+function place(group: readonly Branch[], now: number): readonly PlacedBranch[] {
+  const ordered = group
+    .toSorted(byProgress)
+    .map((branch) => ({ ...branch, periods: clockPeriodsOf(branch.runs, now) }));
+  const [first] = group;
+  const furthest = ordered.at(-1);
+  if (first === undefined || furthest === undefined) return [];
+  const observed = (branches: typeof ordered) => branches.flatMap(({ periods }) => observedIn(periods));
+  const byStart = ordered.toSorted(
+    (a, b) => Number(a.after - b.after) || a.part.begin - b.part.begin || numberOf(a) - numberOf(b),
+  );
+  const timeline: Timeline = {
+    clusterID: first.part.clusterID,
+    begin: first.part.begin,
+    last: furthest.last,
+    from: observed(byStart)[0]?.from ?? Infinity,
+    until: observed(ordered).at(-1)?.until ?? 0,
+  };
+  return ordered.map((branch) => ({ ...branch, timeline }));
+}

@@ -1,0 +1,17 @@
+// Compares the clock of the recorder with that of the operator. All times of a history come from the first one. Pure.
+// Danger avoided: the recorder's clock is ahead, so the history looks complete during any outage.
+import { milliseconds } from '../../values/time.ts';
+import type { ObservedHistory } from './observed.ts';
+
+/** Reading a log takes a while on a busy API server. */
+const maxSkewMs = 30_000;
+
+/** Positive: the times of the recorder are ahead. Undefined: the clocks agree, as far as the operator can tell. */
+export function clockSkewMs({ now, heard }: ObservedHistory): number | undefined {
+  if (heard === undefined) return undefined;
+  const { time, completeTime = time } = heard.state;
+  const ahead = Math.max(milliseconds(time), milliseconds(completeTime)) - now;
+  if (ahead > maxSkewMs) return ahead;
+  const behind = (heard.writtenAfter ?? -Infinity) - milliseconds(time);
+  return behind > maxSkewMs ? -behind : undefined;
+}

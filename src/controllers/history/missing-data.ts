@@ -1,0 +1,46 @@
+// Marks the EtcdSnapshots whose data the recorder no longer finds, as after a lifecycle rule of the bucket. Their own controller reports that. Pure.
+// Danger avoided: a snapshot stays Ready, and only a restore shows that its data is gone.
+import { snapshotID } from '../../agent/names.ts';
+import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { isDataMissing } from '../../crd/labels.ts';
+import { clockSlackMs, milliseconds, rfc3339 } from '../../values/time.ts';
+import { isBeside } from '../bases.ts';
+import { clockSkewMs } from './clock-skew.ts';
+import type { ObservedHistory } from './observed.ts';
+import { saidForSpec } from './recorder.ts';
+
+export interface MarkStep {
+  readonly kind: 'MarkData';
+  readonly snapshot: EtcdSnapshot;
+  /** Null: the data is back. */
+  readonly missingSince: string | null;
+}
+
+export function markSteps(o: ObservedHistory): readonly MarkStep[] {
+  if (clockSkewMs(o) !== undefined) return [];
+  const listedAt = milliseconds(saidForSpec(o)?.storedSnapshots?.time ?? '');
+  // A snapshot can have been completed after the list.
+  const isSure = (snapshot: EtcdSnapshot): boolean =>
+    isDataMissing(snapshot) || milliseconds(snapshot.status?.completionTime ?? '') + clockSlackMs < listedAt;
+  return wronglyMarked(o)
+    .filter(isSure)
+    .map((snapshot) => ({ kind: 'MarkData', snapshot, missingSince: isDataMissing(snapshot) ? null : rfc3339(o.now) }));
+}
+
+/** Nothing is left to mark until the snapshots in the store change. */
+export const isMarkingDone = (o: ObservedHistory): boolean => wronglyMarked(o).length === 0;
+
+function wronglyMarked(o: ObservedHistory): readonly EtcdSnapshot[] {
+  const stored = saidForSpec(o)?.storedSnapshots;
+  return [...o.bases, ...o.others].filter((snapshot) => {
+    const id = idInFolder(o, snapshot);
+    return id !== undefined && stored?.ids.includes(id) === isDataMissing(snapshot);
+  });
+}
+
+/** Undefined unless the snapshot is complete, and in the folder that the recorder lists. */
+function idInFolder({ cluster }: ObservedHistory, { metadata, status }: EtcdSnapshot): string | undefined {
+  const { result, location } = status ?? {};
+  if (result !== 'Succeeded' || location === undefined || metadata?.deletionTimestamp !== undefined) return undefined;
+  return isBeside(cluster, location) ? snapshotID(location.manifest) : undefined;
+}

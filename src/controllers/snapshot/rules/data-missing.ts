@@ -1,0 +1,17 @@
+// A complete snapshot whose data has left the store, or has come back. The controller of histories marks it. Pure.
+import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import { isDataMissing } from '../../../crd/labels.ts';
+import { isBeingDeleted, isComplete } from '../assess/state.ts';
+import type { DataNews } from '../progress.ts';
+
+/** Undefined: the status agrees with the mark. */
+export function dataNews(snapshot: EtcdSnapshot): DataNews | undefined {
+  const isReported = snapshot.status?.conditions?.some(({ reason }) => reason === 'SnapshotNotFound') === true;
+  if (!isComplete(snapshot) || isBeingDeleted(snapshot) || isReported === isDataMissing(snapshot)) return undefined;
+  return isReported
+    ? { kind: 'succeeded', reason: 'SnapshotComplete', message: 'The store has the data of this snapshot again.' }
+    : { kind: 'failed', reason: 'SnapshotNotFound', message: missing };
+}
+
+const missing =
+  'This snapshot cannot be restored: the store no longer has its data. Check the lifecycle rules of the bucket. Bring the data back, or delete this EtcdSnapshot.';

@@ -1,0 +1,263 @@
+// Whatever recorders, clocks and people have done to a store: a restore is exact or is refused, and what the status offers can be restored.
+import { expect, test } from '@jest/globals';
+import * as fc from 'fast-check';
+import { Failure } from '../../../../src/agent/failure.ts';
+import { refuseUnfit } from '../../../../src/agent/find-snapshot.ts';
+import { entriesOf } from '../../../../src/agent/history/reader.ts';
+import type { HistoryState } from '../../../../src/agent/history/record-task.ts';
+import { Shelf } from '../../../../src/agent/history/shelf.ts';
+import type { Listing, Snapshot } from '../../../../src/agent/history/stretches.ts';
+import { choose } from '../../../../src/agent/replay/choose.ts';
+import type { Target } from '../../../../src/agent/replay/replay-task.ts';
+import { withUsableBase } from '../../../../src/agent/replay/usable-base.ts';
+import { allOf, at } from '../../../support/histories.ts';
+import { keepMs, minute, SimulatedBackup, type SimulatedRecorder } from '../../../support/simulated-backup.ts';
+import { task } from '../../../support/snapshot-task.ts';
+
+const kind = <K extends string>(name: K) => fc.constant(name);
+const minutes = fc.integer({ min: 1, max: 25 });
+const isBusy = fc.boolean();
+const skewMs = fc
+  .tuple(fc.constantFrom(1, -1), fc.constantFrom(10, 37, 60, 27 * 24 * 60))
+  .map(([sign, skew]) => sign * skew * minute);
+
+const event = fc.oneof(
+  { weight: 3, arbitrary: fc.record({ kind: kind('run'), minutes, isBusy }) },
+  { weight: 3, arbitrary: fc.record({ kind: kind('snapshot'), isForOfflineKey: fc.boolean() }) },
+  fc.record({ kind: kind('downtime'), minutes, isBusy, compacts: fc.boolean() }),
+  fc.record({
+    kind: kind('stale recorder'),
+    minutes,
+    isBusy,
+    compacts: fc.boolean(),
+    takesSnapshot: fc.boolean(),
+    skewMs: fc.option(skewMs, { nil: 0, freq: 2 }),
+  }),
+  fc.record({ kind: kind('wrong clock'), skewMs, isBusy, restarts: fc.boolean(), takesSnapshot: fc.boolean() }),
+  fc.record({ kind: kind('delete'), which: fc.nat() }),
+  fc.record({ kind: kind('version'), version: fc.constantFrom('3.5.37', '3.6.18', '3.7.5') }),
+  fc.record({ kind: kind('new key') }),
+  fc.record({ kind: kind('volumes go back'), writes: fc.integer({ min: 1, max: 9 }) }),
+  fc.record({ kind: kind('restore') }),
+  fc.record({ kind: kind('retention') }),
+);
+
+type Event = typeof event extends fc.Arbitrary<infer T> ? T : never;
+type Of<K> = Extract<Event, { kind: K }>;
+
+class Story {
+  readonly world = new SimulatedBackup();
+  recorder!: SimulatedRecorder;
+  /**
+   * A clock that goes back into a time at which no recorder ran looks like one that was ahead since then. Such times are those of the
+   * recorder's clock, as docs/backups.md says.
+   */
+  readonly ambiguous: { from: number; until: number }[] = [];
+  readonly #unobserved: { from: number; until: number }[] = [];
+
+  static async of(events: readonly Event[]): Promise<Story> {
+    const story = new Story();
+    await story.#restart();
+    story.world.snapshot();
+    for (const each of events) {
+      await story.#happen(each);
+      await story.world.pass(1, false, story.recorder);
+    }
+    return story;
+  }
+
+  async #restart(skewMs = 0): Promise<void> {
+    this.recorder = await this.world.recorder(skewMs);
+    await this.recorder.follow();
+    if (skewMs === 0) await this.recorder.keeper.listAll();
+  }
+
+  async #happen(event: Event): Promise<void> {
+    const { world } = this;
+    const from = world.now;
+    const handlers: { readonly [K in Event['kind']]: (event: Of<K>) => unknown } = {
+      run: ({ minutes, isBusy }) => world.pass(minutes, isBusy, this.recorder),
+      snapshot: ({ isForOfflineKey }) => world.snapshot(isForOfflineKey ? ['age1-offline'] : undefined),
+      downtime: async ({ minutes, isBusy, compacts }) => {
+        await world.pass(minutes, isBusy);
+        if (compacts) world.compacted = world.data.revision;
+        this.#unobserved.push({ from, until: world.now });
+        await this.#restart();
+      },
+      'stale recorder': (each) => this.#staleRecorder(each),
+      'wrong clock': (each) => this.#wrongClock(each),
+      delete: ({ which }) => {
+        const names = [...world.history.store.objects.keys()].filter((name) => !name.includes('_keys_'));
+        world.history.store.objects.delete(names[which % names.length] ?? '');
+      },
+      version: ({ version }) => (world.version = version),
+      'new key': () => (world.keys.push(`age1-${world.keys.length}`), this.#restart()),
+      'volumes go back': ({ writes }) => (world.rollBack(writes), this.#restart()),
+      restore: () => (world.replace(), this.#restart()),
+      retention: () => this.recorder.deleteExpired(),
+    };
+    await dispatch(handlers, event.kind, event);
+  }
+
+  /** The node of the recorder is lost, another recorder takes over, and the first one returns for two minutes. */
+  async #staleRecorder({ minutes, isBusy, compacts, takesSnapshot, skewMs }: Of<'stale recorder'>): Promise<void> {
+    const { world, recorder: stale } = this;
+    await world.pass(1, isBusy);
+    await this.#restart();
+    await world.pass(minutes, isBusy, this.recorder);
+    if (compacts) world.compacted = world.data.revision;
+    stale.skewMs = skewMs;
+    await stale.follow();
+    if (takesSnapshot) world.snapshot();
+    await world.pass(2, isBusy, stale, this.recorder);
+    await world.pass(1, true, this.recorder);
+  }
+
+  /** For two minutes, in a new recorder or in the one that runs. Its retention runs, too. */
+  async #wrongClock({ skewMs, isBusy, restarts, takesSnapshot }: Of<'wrong clock'>): Promise<void> {
+    const { world } = this;
+    const from = world.now;
+    await (restarts ? this.#restart(skewMs) : void (this.recorder.skewMs = skewMs));
+    await world.pass(1, isBusy, this.recorder);
+    if (takesSnapshot && skewMs < 0) world.snapshot();
+    await world.pass(1, isBusy, this.recorder);
+    await this.recorder.deleteExpired();
+    const shown = { from: from + skewMs, until: world.now + skewMs };
+    if (this.#unobserved.some((gap) => gap.from <= shown.until && shown.from <= gap.until)) this.ambiguous.push(shown);
+    this.#unobserved.push({ from, until: world.now });
+    await (restarts ? this.#restart() : void (this.recorder.skewMs = 0));
+  }
+}
+
+const dispatch = <K extends Event['kind']>(
+  handlers: { readonly [P in Event['kind']]: (event: Of<P>) => unknown },
+  name: K,
+  event: Of<K>,
+): unknown => handlers[name](event);
+
+/** Restores with the version of the cluster, and with all keys that its history has had. */
+class Restorer {
+  readonly #world: SimulatedBackup;
+  readonly #shelf: Shelf;
+  #listing: Promise<Listing> | undefined;
+
+  constructor(world: SimulatedBackup) {
+    this.#world = world;
+    this.#shelf = new Shelf(world.history.store, task.destination, task.cluster, () => world.now);
+  }
+
+  /** The writes of the result, or the refusal. */
+  async restore(target: Target, version = this.#world.version) {
+    const open = async ({ manifest }: Snapshot): Promise<void> => {
+      refuseUnfit(manifest, { version, quota: Infinity, acceptsAuth: true });
+      if (!manifest.object.recipients.some((key) => this.#world.keys.includes(key)))
+        throw new Failure('DecryptionFailed', '');
+    };
+    const writesOf = ({ manifestName }: Snapshot) => this.#world.snapshots.get(manifestName)?.writes ?? [];
+    try {
+      const choice = choose(await (this.#listing ??= this.#shelf.listing()), { ...target, copy: '' });
+      if (choice.way === undefined) return { writes: writesOf(choice.snapshot), warning: choice.warning };
+      const way = await withUsableBase(choice.way, open);
+      const entries = await allOf(entriesOf(this.#shelf, { ...way, after: way.base.revision, identities: '' }));
+      const replayed = entries.flatMap((entry) =>
+        entry.kind === 'Transaction' ? Buffer.from(entry.request).toString() : [],
+      );
+      return { writes: [...writesOf(way.base), ...replayed], warning: choice.warning };
+    } catch (error) {
+      if (error instanceof Failure) return { refusal: `${error.reason}: ${error.message}` };
+      throw error;
+    }
+  }
+
+  at(time: number, version?: string) {
+    return this.restore({ target: 'Time', time: new Date(time).toISOString() }, version);
+  }
+}
+
+type Range = Partial<Pick<HistoryState, 'from' | 'until' | 'interruptions' | 'late'>>;
+
+function isOffered({ from = '', until = '', interruptions = [], late = [] }: Range = {}, time: number): boolean {
+  const isInside = (gap: { from: string; until?: string }): boolean =>
+    Date.parse(gap.from) < time && !(Date.parse(gap.until ?? '') <= time);
+  return Date.parse(from) <= time && time <= Date.parse(until) && ![...interruptions, ...late].some(isInside);
+}
+
+/** Just before and after each change of the data, and in each quiet minute. */
+function timesToTry({ states, now }: SimulatedBackup): readonly number[] {
+  const regular = Array.from({ length: Math.floor((now - at(0)) / (3 * minute)) }, (_, n) => at(n * 180 + 40));
+  return [...regular, ...states.flatMap(({ since }) => [since - 500, since + 500]), now];
+}
+
+const settings = {
+  includeErrorInReport: true,
+  seed: Number(process.env['SEED'] ?? 1),
+  numRuns: Number(process.env['RUNS'] ?? 60),
+};
+const stories = fc.array(event, { minLength: 1, maxLength: 14, size: 'max' });
+
+test('a restore to a time is exact or is refused, and each time that the status offers is restored', async () => {
+  let restored = 0;
+  const property = fc.asyncProperty(stories, async (events) => {
+    const { world, recorder, ambiguous } = await Story.of(events);
+    const state = await recorder.state();
+    const restorer = new Restorer(world);
+    for (const time of timesToTry(world).filter((each) => each <= world.now)) {
+      const newer = state?.newerVersions?.find((span) => isOffered(span, time));
+      const { writes, refusal } = await restorer.at(time, newer && `${newer.version}.0`);
+      const second = (time - at(0)) / 1000;
+      if (isOffered(state, time) || newer !== undefined) expect({ second, refusal }).toEqual({ second });
+      if (writes === undefined || ambiguous.some(({ from, until }) => from <= time && time <= until)) continue;
+      expect({ second, writes }).toEqual({ second, writes: world.dataAt(time)?.writes });
+      restored += 1;
+    }
+  });
+  await fc.assert(property, settings);
+  expect(restored).toBeGreaterThan(settings.numRuns);
+});
+
+test('the newest moment and each revision are exact or are refused, and a new base makes the newest moment restorable', async () => {
+  const property = fc.asyncProperty(stories, async (events) => {
+    const { world, recorder } = await Story.of(events);
+    await recorder.state();
+    const restorer = new Restorer(world);
+    const { writes = world.data.writes } = await restorer.restore({ target: 'Newest' });
+    expect(writes).toEqual(world.data.writes);
+    for (const [revision, states] of Map.groupBy(world.states, ({ data }) => data.revision)) {
+      const result = await restorer.restore({ target: 'Revision', revision: String(revision) });
+      if (result.writes !== undefined) expect(states.map(({ data }) => data.writes)).toContainEqual(result.writes);
+    }
+    world.snapshot();
+    await world.pass(2, true, recorder);
+    expect(await recorder.state()).not.toHaveProperty('needsBaseSince');
+    const newest = await new Restorer(world).restore({ target: 'Newest' });
+    // If only the segments of a wrong clock are left of an earlier cluster, it looks like one that ran at the same time.
+    const isUnclear = newest.refusal?.startsWith('SnapshotUnclear') && events.some(({ kind }) => kind === 'delete');
+    expect(newest).toEqual(isUnclear ? { refusal: newest.refusal } : { writes: world.data.writes });
+  });
+  await fc.assert(property, settings);
+});
+
+test('retention deletes nothing that an offered time needs, also under a wrong clock', async () => {
+  let deleted = 0;
+  const property = fc.asyncProperty(stories, fc.option(skewMs, { nil: 0, freq: 2 }), async (events, skew) => {
+    const { world, recorder } = await Story.of([...events, { kind: 'run', minutes: 50, isBusy: false }]);
+    const before = await recorder.state();
+    const last = await world.recorder(skew);
+    await world.pass(1, false, last);
+    const offered = timesToTry(world).filter((time) => isOffered(before, time));
+    const earlier = new Restorer(world);
+    const results = await Promise.all(offered.map((time) => earlier.at(time)));
+    const during = await last.state();
+    await last.deleteExpired();
+    const later = new Restorer(world);
+    // A jump of less than half an hour counts as time that has passed.
+    const isKept = (time: number) =>
+      time >= world.now - keepMs + (skew === 10 * minute ? skew : 0) || isOffered(during, time);
+    for (const [index, time] of offered.entries())
+      if (isKept(time) && results[index]?.writes !== undefined)
+        expect({ time, ...(await later.at(time)) }).toEqual({ time, ...results[index] });
+    deleted += world.history.store.changes.filter((change) => change.startsWith('delete')).length;
+  });
+  await fc.assert(property, settings);
+  expect(deleted).toBeGreaterThan(0);
+});
