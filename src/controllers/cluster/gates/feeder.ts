@@ -15,7 +15,7 @@ import { addedSelectors } from '../desired/services.ts';
 import { notedTLS, wantedTLS } from '../desired/tls.ts';
 import { fieldNamesOn, isAsDesired, removedFields, withInherited } from '../desired/user-fields.ts';
 import type { Observed } from '../observed/observed.ts';
-import { madeFrom, type FeederPod, type StandbyFacts } from '../observed/standby.ts';
+import { hasSameTask, madeFrom, type FeederPod, type StandbyFacts } from '../observed/standby.ts';
 import type { Step } from '../steps/step.ts';
 import { kubectl } from './commands.ts';
 import { unknownImage } from './restore.ts';
@@ -114,11 +114,24 @@ function pauseAfter(o: Observed, pod: FeederPod | undefined): Verdict | undefine
 }
 
 /** The next feeder has higher terms, so the members ignore one that still runs on a dead node. */
-function whyReplaced({ nodes }: Observed, pod: FeederPod, wanted: PodVariants): string | undefined {
+function whyReplaced(o: Observed, pod: FeederPod, wanted: PodVariants): string | undefined {
   if (pod.deleting) return '';
   if (pod.end !== undefined) return `The feeder has ended: ${withFullStop(pod.end.slice(0, 80))} `;
-  if (nodes[pod.node ?? '']?.ready === false) return `Node ${pod.node ?? ''} of the feeder is not ready. `;
-  return pod.madeFrom === madeFrom(wanted.pod) ? undefined : 'The settings of the feeder have changed. ';
+  if (o.nodes[pod.node ?? '']?.ready === false) return `Node ${pod.node ?? ''} of the feeder is not ready. `;
+  const isKept = pod.madeFrom === madeFrom(wanted.pod) || (hasSameTask(pod, wanted.pod) && isIrreplaceable(o));
+  return isKept ? undefined : 'The settings of the feeder have changed. ';
+}
+
+/**
+ * The feeder works, and has what its successor would lack: the snapshot that the members are restored from, or the connection to a fenced
+ * source. So another image, as after an upgrade of the operator, waits.
+ */
+function isIrreplaceable(o: Observed): boolean {
+  const state = o.standby?.state;
+  if (state === undefined || state.halt !== undefined) return false;
+  if (isOpen(o.cluster.status?.switch)) return state.switch?.failure === undefined;
+  // The members of a new copy are unreachable until they have started.
+  return state.base !== undefined && [undefined, 'MembersUnreachable'].includes(state.trouble?.cause);
 }
 
 function keepService(o: Observed, { pods: [pod] }: StandbyFacts): Verdict | undefined {

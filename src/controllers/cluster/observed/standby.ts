@@ -47,6 +47,10 @@ export interface FeederPod {
 export const madeFrom = ({ metadata }: Pod): string =>
   [annotations.podHash, annotations.settingsHash].map((name) => metadata?.annotations?.[name]).join();
 
+/** The same source, Services and key. The image and the settings of the Pod can differ. */
+export const hasSameTask = (pod: FeederPod, wanted: Pod): boolean =>
+  pod.madeFrom.split(',')[0] === wanted.metadata?.annotations?.[annotations.podHash];
+
 export function feederPodFacts(pod: Pod): FeederPod {
   const { name = '', uid = '', labels: its = {}, deletionTimestamp, creationTimestamp = '' } = pod.metadata ?? {};
   return withoutUndefined<FeederPod>({

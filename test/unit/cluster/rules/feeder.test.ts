@@ -1,5 +1,6 @@
 // One feeder at a time, each with a higher number.
 import { expect, test } from '@jest/globals';
+import type { FeederState } from '../../../../src/agent/standby/feed-task.ts';
 import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
 import { feeder } from '../../../../src/controllers/cluster/rules/copy/feeder.ts';
 import { rfc3339 } from '../../../../src/values/time.ts';
@@ -21,6 +22,19 @@ const pending = withFeederPod(silent, { running: undefined, wait });
 const takenOver = withStandby(follows, { phase: 'TakenOver' });
 const noted = { operation: 'go', askedTime: '', startTime: '' };
 
+/** The operator has another image than the feeder, which says this. */
+function upgraded(says: Partial<FeederState>): Observed {
+  const { program, state } = follows.standby ?? {};
+  return withStandby(follows, {
+    program: program && { ...program, image: 'next' },
+    state: state && { ...state, ...says },
+  });
+}
+
+const base = { progressPercent: 50 };
+const failure = { cause: 'SourceFailed', message: 'No answer.' } as const;
+const takingBack = { operation: 'go', phase: 'TakingBack', raisedAgain: 0 } as const;
+
 table(feeder, {
   'a cluster without standby': { given: observed() },
   'a feeder that answers': { given: follows },
@@ -31,6 +45,21 @@ table(feeder, {
   },
   'a new key needs a new Pod': {
     given: withStandby(follows, { secret: { uid: 'u', isOurs: true, isUsable: true } }),
+    says: replaced,
+  },
+  'an upgrade replaces a feeder whose members follow': { given: upgraded({}), says: replaced },
+  'an upgrade keeps a feeder that has the snapshot': { given: upgraded({ base }) },
+  'but not one whose disk is full': {
+    given: upgraded({ base, trouble: { cause: 'DiskFull', message: 'Full.' } }),
+    says: replaced,
+  },
+  'nor one with another key': {
+    given: withStandby(upgraded({ base }), { secret: { uid: 'u', isOurs: true, isUsable: true } }),
+    says: replaced,
+  },
+  'an upgrade keeps the feeder of a switch': { given: withStatus({ switch: noted })(upgraded({ switch: takingBack })) },
+  'unless that feeder fails': {
+    given: withStatus({ switch: noted })(upgraded({ switch: { ...takingBack, failure } })),
     says: replaced,
   },
   'a Pod that is being deleted is not waited for': {
