@@ -807,6 +807,7 @@ test/contract/etcd-fence.contract.ts:
   - of two copies that begin at once, at most one gets a fence
   - a copy never fences itself
   - a fence counts only while a write fails
+  - no call of an earlier attempt ends the fence of a later one
 test/unit/agent/fence.test.ts:
   - a copy never gets the role of a fence
 test/unit/cluster/loop-standby.test.ts:
@@ -818,6 +819,8 @@ test/unit/cluster/loop-standby.test.ts:
   - PVCs with the note TakenOver are an ordinary cluster, whatever spec and status say
 test/unit/cluster/rules/copy-members.test.ts:
   - the PVCs of an earlier copy stay until the new copy has their revision
+test/unit/cluster/rules/feeder.test.ts:
+  - an upgrade of the operator costs a copy neither its snapshot nor the connection to its fenced source
 test/unit/cluster/loop-standby-users.test.ts:
   - after a takeover, clients without a certificate get in, and no member restarts
 test/unit/cluster/beside-standby.test.ts:
@@ -853,6 +856,7 @@ test/unit/cluster/rules/switch.test.ts:
   - the switch of a deleted operation is taken back, also if another one has its name and its age
   - the members do not take over if the source has accepted a write behind the fence
   - a Switch runs once, for its cluster ID, and begins within a minute or never
+  - a fence that arrives after the take-back is ended, and that of a takeover never
 test/unit/cluster/rules/takeover.test.ts:
   - an old Pod is deleted only if it answered as the source, has a PVC, and has no owner that creates it again
 test/unit/cluster/many-clusters.test.ts:
@@ -876,6 +880,10 @@ test/contract/standby-faults.test.ts:
   - a lease that was granted or ended in the last moment is so at the copy
   - a copy gets no entry of a source with another cluster ID, a lower revision, a lower term or another history
   - members with different data get no entry
+test/contract/standby-attempts.test.ts:
+  - a feeder that was cut off with the order TakeBack does not open the source after a later takeover
+  - the time that the order Fence has spent on its way counts for its expiry
+  - the order EndFence never ends a later fence
 test/contract/standby-source.test.ts:
   - the password of a source goes over https if any of its URLs has https
 test/unit/agent/feed-parts.test.ts:

@@ -8,6 +8,7 @@ import { fenceRoles } from '../../src/etcd/auth.ts';
 import { Call } from '../../src/etcd/call.ts';
 import { Connection } from '../../src/etcd/connection.ts';
 import type { Identity } from '../../src/etcd/credentials.ts';
+import { attemptAlarm } from '../../src/etcd/fence-alarms.ts';
 import { Auth } from '../../src/etcd/gen/rpc_pb.ts';
 import type { TLSOptions } from '../../src/etcd/tls-arguments.ts';
 import type { Minor } from '../../src/etcd/versions.ts';
@@ -17,6 +18,7 @@ import { base64, gateway } from '../support/gateway.ts';
 import { startAlone } from '../support/restores.ts';
 
 const copy = 'c0ffee';
+const [earlier, later] = [attemptAlarm(copy, 'first'), attemptAlarm(copy, 'second')];
 const none = { own: 'None', others: [], alarms: [] };
 
 let ground: RealGround;
@@ -87,14 +89,14 @@ function fenceTests(): void {
       [endFence, raiseFence, 'None'],
     ] as const) {
       for (let calls = 0, isDone = false; !isDone; calls += 1) {
-        await before(line, copy);
-        isDone = await change(dying(line, calls), copy).then(
+        await before(line, copy, earlier);
+        isDone = await change(dying(line, calls), copy, earlier).then(
           () => true,
           () => false,
         );
         // For any other copy, an alarm without its role is corruption.
         expect((await readFence(line, 'a')).alarms).toEqual([]);
-        await change(line, copy);
+        await change(line, copy, earlier);
         expect(await readFence(line, copy)).toEqual({ ...none, own });
       }
     }
@@ -151,10 +153,39 @@ function fenceTests(): void {
     await line.call().ask(Auth.method.userGrantRole, { user: 'root', role: 'root' });
     await line.call().ask(Auth.method.authEnable, {});
     expect(await raiseFence(line, copy)).toBe(1n);
-    const later = await asRoot();
-    expect(await keepFence(later, copy)).toBe(false);
-    await endFence(later, copy);
+    const again = await asRoot();
+    expect(await keepFence(again, copy)).toBe(false);
+    await endFence(again, copy);
     expect(await readFence(line, copy)).toEqual(none);
+  });
+}
+
+function attemptTests(): void {
+  test('the end of an earlier attempt leaves a later fence, wherever it was interrupted', async () => {
+    const at = await started();
+    const line = await lineTo(at);
+    await raiseFence(line, copy, later);
+    await endFence(line, copy, earlier);
+    expect(await readFence(line, copy)).toEqual({ ...none, own: 'Whole' });
+    // The last calls of an end that has begun before the later fence, and all calls of an earlier release.
+    await ground.etcd.disarm(at, { type: 'CORRUPT', memberID: BigInt(`0x${copy}`) });
+    await line.call().ask(Auth.method.roleDelete, { role: fenceRoles + copy });
+    await expect(ground.write(at, 'lost')).rejects.toThrow('corrupt cluster');
+    expect(await keepFence(line, copy, later)).toBe(false);
+    expect((await ground.etcd.status(at)).alarms).toHaveLength(2);
+    await endFence(line, copy, later);
+    await ground.write(at, 'open');
+  });
+
+  test('a recorder, which knows no attempt, gives the alarms their effect back', async () => {
+    const at = await started();
+    const line = await lineTo(at);
+    await raiseFence(line, copy, later);
+    await ground.raiseAlarm(at, { type: 'NOSPACE' });
+    await ground.etcd.disarm(at, { type: 'NOSPACE' });
+    await keepFence(line, copy);
+    await endFence(line, copy, earlier);
+    await expect(ground.write(at, 'lost')).rejects.toThrow('corrupt cluster');
   });
 }
 
@@ -232,6 +263,7 @@ export function fenceContract(minor: Minor): void {
       await ground.close();
     });
     fenceTests();
+    attemptTests();
     findingTests(minor);
   });
 }

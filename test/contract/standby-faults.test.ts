@@ -7,7 +7,7 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
-import { base64, gateway } from '../support/gateway.ts';
+import { base64 } from '../support/gateway.ts';
 import { service, Writers } from '../support/moving-clients.ts';
 import { Move } from '../support/moving.ts';
 
@@ -19,13 +19,6 @@ async function following(sizes: readonly [number, number] = [1, 1]): Promise<Mov
   await move.begin();
   return move;
 }
-
-const endAlarm = ({ source, clusterID }: Move) =>
-  gateway(source, 'maintenance/alarm', {
-    action: 'DEACTIVATE',
-    alarm: 'CORRUPT',
-    memberID: String(BigInt(`0x${clusterID}`)),
-  });
 
 test('the feeder, the leader of the source and the copy are killed in each phase, and no acknowledged write is lost', async () => {
   await using move = await Move.open({ from: '3.6', sizes: [3, 3] });
@@ -133,7 +126,7 @@ describe('orders', () => {
   test('what the source accepts between the comparison and the takeover is copied', async () => {
     await using move = await following();
     const revision = await move.fence('first');
-    await endAlarm(move);
+    await move.disarm();
     await move.put('between');
     expect((await move.takeOver('first', revision)).switch).toMatchObject({
       raisedAgain: 1,
@@ -148,7 +141,7 @@ describe('orders', () => {
     await move.begin();
     const revision = await move.fence('first');
     const { run } = await move.state();
-    await endAlarm(move);
+    await move.disarm();
     // Neither makes a revision, so the watch says nothing.
     await Promise.all([move.ask('lease/grant', { ID: 2, TTL: 600 }), move.ask('lease/revoke', { ID: 1 })]);
     await move.order({ kind: 'TakeOver', ...move.of('first'), revision }, run);
@@ -193,7 +186,7 @@ describe('orders', () => {
     expect((await move.says(({ source }) => source !== undefined)).answering).toBeUndefined();
     await move.order({ kind: 'TakeOver', ...move.of('first'), revision: '1', answered });
     await move.says(({ answering }) => answering?.map(({ address }) => address).join() === move.source.host);
-    await endAlarm(move);
+    await move.disarm();
     await move.says((state) => state.switch?.raisedAgain === 1);
     await expect(move.put('late')).rejects.toThrow('corrupt cluster');
     await move.ground.stop(move.source);

@@ -50,7 +50,7 @@ test('writes behind a fence that somebody has ended reach the members, also if t
   await using move = await Move.open({ from: '3.6' });
   await move.begin();
   const revision = await move.fence('go');
-  await move.ground.etcd.disarm(move.source, { type: 'CORRUPT', memberID: BigInt(`0x${move.clusterID}`) });
+  await move.disarm();
   const { header } = await move.put('late');
   await move.says(({ source }) => source?.revision === header.revision);
   await move.ground.stop(move.source);

@@ -96,12 +96,17 @@ export class FakeFeeders implements Feeders {
   async order(at: FeederAt, order: AddressedOrder): Promise<FeederState> {
     if ((await this.#podAt(at)).metadata?.uid !== order.run) return { ...(await this.state(at)), refused: 'OtherRun' };
     this.orders.push(order.kind);
+    if (order.kind === 'EndFence') this.source = { ...this.source, corruptAlarms: [], fencedFor: [] };
+    else this.#obey(order);
+    if ('operation' in order) await this.switch.obey(order.run, order);
+    return this.state(at);
+  }
+
+  #obey(order: Exclude<AddressedOrder, { readonly kind: 'EndFence' }>): void {
     const { base, copy, ...rest } = this.#processes.get(order.run) ?? {};
     if (order.kind !== 'Begin') this.#processes.set(order.run, { ...rest, copy: order.copy });
     else if ([undefined, order.instead].includes(copy?.base ?? base?.id))
       this.#processes.set(order.run, { base: this.#snapshot() });
-    if ('operation' in order) await this.switch.obey(order.run, order);
-    return this.state(at);
   }
 
   /** The members lose the votes of the feeder, and elect a leader. */

@@ -69,11 +69,19 @@ export const soon = <T>(call: Promise<T>, milliseconds = 1_000): Promise<T> =>
     delay(milliseconds, undefined, { ref: false }).then(() => Promise.reject(new Error('no answer'))),
   ]);
 
-/** One address, and each connection goes to the next of `targets`. */
-export async function service(host: string, targets: () => readonly Place[]) {
+/** One address, and each connection goes to the next of `targets`. While `admits` gives false, new connections are refused and open ones stay. */
+export async function service(
+  host: string,
+  targets: () => readonly Place[],
+  admits: () => Promise<boolean> | boolean = () => true,
+) {
   const sockets = new Set<Socket>();
   let turn = 0;
   const server = createServer((near) => {
+    near.on('error', () => undefined);
+    void Promise.resolve(admits()).then((isAdmitted) => (isAdmitted ? pass(near) : near.destroy()));
+  });
+  function pass(near: Socket): void {
     const all = targets();
     const target = all[(turn += 1) % all.length];
     if (target === undefined) throw new Error('the Service has no target');
@@ -89,7 +97,7 @@ export async function service(host: string, targets: () => readonly Place[]) {
         .on('close', () => (sockets.delete(one), other.destroy()))
         .pipe(other);
     }
-  });
+  }
   await once(server.listen(2379, host), 'listening');
   const cut = () => sockets.forEach((socket) => socket.destroy());
   return { url: `http://${host}:2379`, cut, [Symbol.dispose]: () => (cut(), void server.close()) };

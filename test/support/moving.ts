@@ -28,6 +28,7 @@ export interface Shape {
   /** Members of the source, and of the copy. Default: one each. */
   readonly sizes?: readonly [number, number];
   readonly sourceOptions?: Partial<EtcdOptions>;
+  readonly copyOptions?: Partial<EtcdOptions>;
   readonly sourceTLS?: Partial<TLSOptions>;
   readonly copyTLS?: Partial<TLSOptions>;
 }
@@ -103,7 +104,8 @@ export class Move implements AsyncDisposable {
   }
 
   startMember(place: Place): void {
-    this.ground.start(place, voidedTicket(place, { token: this.copy.base }), { checkAtBoot: false });
+    const options = { checkAtBoot: false, ...this.#shape.copyOptions };
+    this.ground.start(place, voidedTicket(place, { token: this.copy.base }), options);
   }
 
   /** As the kubelet does with a Secret. */
@@ -118,23 +120,24 @@ export class Move implements AsyncDisposable {
   /** Kills the one that runs. Resolves when the new one answers. */
   async startFeeder(): Promise<void> {
     await this.endFeeder();
-    const task: FeedTask = { kind: 'Feed', number: (this.#number += 1), source: this.given, host: this.host };
-    const { folder } = this.ground;
-    const args = [
-      '--pdeathsig',
-      'KILL',
-      process.execPath,
-      '--no-deprecation',
-      ...this.program,
-      join(folder, 'answer'),
-      folder,
-    ];
-    const env = { ...this.environment, [taskVariable]: JSON.stringify(task) };
-    const child = spawn('setpriv', args, { env, stdio: ['ignore', 'ignore', 'inherit'] });
-    const ended = once(child, 'close');
-    this.pid = child.pid ?? 0;
-    this.#kill = (signal) => (child.kill(signal), ended);
+    this.#number += 1;
+    const { pid, kill } = this.spawnFeeder({ kind: 'Feed', number: this.#number, source: this.given, host: this.host });
+    this.pid = pid;
+    this.#kill = kill;
     await this.until(() => this.state());
+  }
+
+  /** Leaves other feeders running. */
+  spawnFeeder(task: FeedTask) {
+    const { folder } = this.ground;
+    const command = [process.execPath, '--no-deprecation', ...this.program, join(folder, 'answer'), folder];
+    const env = { ...this.environment, [taskVariable]: JSON.stringify(task) };
+    const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command], {
+      env,
+      stdio: ['ignore', 'ignore', 'inherit'],
+    });
+    const ended = once(child, 'close');
+    return { pid: child.pid ?? 0, kill: (signal: 'SIGKILL' | 'SIGTERM') => (child.kill(signal), ended) };
   }
 
   /** Resolves to the exit code and the signal. */
@@ -265,6 +268,12 @@ export class Move implements AsyncDisposable {
 
   put(name: string, more: object = {}, at = this.source) {
     return this.ask('kv/put', { key: base64(name), value: base64(name), ...more }, at);
+  }
+
+  /** As `etcdctl alarm disarm` at the source. */
+  async disarm(): Promise<void> {
+    const { alarms } = await this.ask('maintenance/alarm', { action: 'GET' });
+    for (const alarm of alarms) await this.ask('maintenance/alarm', { ...alarm, action: 'DEACTIVATE' });
   }
 
   /** The users root and app, whose passwords are their names. The feeder gets that of root. */

@@ -84,7 +84,7 @@ export interface FedCopy {
 }
 
 interface OfSwitch {
-  /** The UID of the EtcdOperation. */
+  /** Identifies the attempt: no two switches of a copy have the same text. The fence is bound to it. */
   readonly operation: string;
   /** The cluster ID of the copy. */
   readonly clusterID: string;
@@ -104,10 +104,15 @@ export type Order =
   /** Only after the status says TakingOver. `revision`: of the phase Equal. Works without the source. Afterwards, it is the only order. */
   | (OfSwitch & { readonly kind: 'TakeOver'; readonly revision: string })
   /** Only after the status says TakingBack. Works without the members. */
-  | (OfSwitch & { readonly kind: 'TakeBack' });
+  | (OfSwitch & { readonly kind: 'TakeBack' })
+  /** Ends what a late call of an attempt that was taken back has raised. `alarms`: from `corruptAlarms`, so a later fence is not among them. */
+  | { readonly kind: 'EndFence'; readonly clusterID: string; readonly alarms: readonly string[] };
 
-/** `run`: from the state that led to the order. So an order that is late does nothing at a later feeder. */
-export type AddressedOrder = Order & { readonly run: string };
+/**
+ * `run` and `stateTime`: from the state that led to the order. So an order that is late does nothing at a later feeder, and the time on its way
+ * counts for its expiry. Earlier releases send no time.
+ */
+export type AddressedOrder = Order & { readonly run: string; readonly stateTime?: string };
 
 /** The answer to the question and to each order. An order of a switch is answered when it is done, or after 2 s. */
 export interface FeederState {
@@ -148,6 +153,8 @@ export interface SourceState extends Origin {
   readonly isPasswordPlain?: true;
   /** Those that belong to no fence. */
   readonly alarms: readonly ('NoSpace' | 'Corrupt')[];
+  /** The IDs in all alarms CORRUPT, also in those of fences. Absent in earlier releases. */
+  readonly corruptAlarms?: readonly string[];
   /** The cluster IDs in the roles of fences. */
   readonly fencedFor: readonly string[];
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientURLs: readonly string[] }[];

@@ -2,7 +2,9 @@
 // Danger avoided: an order that arrives late fences the source after the switch was taken back, or drops a newer copy.
 // Why like this: docs/decisions/0036-the-feeder-obeys-orders.md
 import { randomUUID } from 'node:crypto';
+import { milliseconds } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
+import { endAttempts } from './attempt-fence.ts';
 import { BaseTaker, type Taken } from './base.ts';
 import { Copying } from './copying.ts';
 import type { AddressedOrder, FedCopy, FeederState, Order } from './feed-task.ts';
@@ -13,6 +15,12 @@ import { beyondComparison, Halt, isAboutSource, shown, Trouble, type Problem } f
 import { Turns } from './waiting.ts';
 
 const answerWithinMs = 2_000;
+
+/** Longer than a failed call and a new connection. */
+const endWithinMs = 10_000;
+
+const ageOf = ({ stateTime }: AddressedOrder): number =>
+  stateTime === undefined ? 0 : Math.max(0, Date.now() - milliseconds(stateTime));
 
 type OfSwitch = Extract<Order, { readonly operation: string }>;
 
@@ -61,7 +69,8 @@ export class Feed implements Disposable {
     if (refused !== undefined) return { ...this.state, refused };
     if (order.kind === 'Begin') this.#begin(order);
     else if (order.kind === 'Follow') this.#follow(order.copy);
-    else await this.#inSwitch(order);
+    else if (order.kind === 'EndFence') await this.#endFence(order);
+    else await this.#inSwitch(order, ageOf(order));
     return this.state;
   }
 
@@ -98,7 +107,7 @@ export class Feed implements Disposable {
   }
 
   #refusalOfOther(order: Exclude<Order, OfSwitch>): FeederState['refused'] {
-    if (order.kind === 'Begin') return this.#isSwitching ? 'Fenced' : undefined;
+    if (order.kind !== 'Follow') return this.#isSwitching ? 'Fenced' : undefined;
     if (this.#over.has(order.copy.base)) return 'OldBase';
     return this.#isSwitching && order.copy.base !== this.#copying?.copy.base ? 'Fenced' : undefined;
   }
@@ -130,7 +139,14 @@ export class Feed implements Disposable {
     return this.#copying;
   }
 
-  async #inSwitch(order: OfSwitch): Promise<void> {
+  /** An error is the answer to the order. */
+  async #endFence({ clusterID, alarms }: Extract<Order, { readonly kind: 'EndFence' }>): Promise<void> {
+    await endAttempts(this.#tools, clusterID, alarms, AbortSignal.timeout(endWithinMs));
+    await this.#tools.source.use((line) => this.#tools.users.mark(line, true));
+    await this.#lookout.look();
+  }
+
+  async #inSwitch(order: OfSwitch, ageMs: number): Promise<void> {
     const { operation, clusterID } = order;
     const copying = this.#over.has(order.copy.base) ? undefined : this.#follow(order.copy);
     this.#tools.source.remember(order.answered ?? []);
@@ -143,9 +159,10 @@ export class Feed implements Disposable {
     if (order.kind === 'TakeBack' || copying === undefined) {
       this.#over.add(operation);
       running.takeBack();
-    } else if (order.kind === 'Fence') running.fence(copying);
+    } else if (order.kind === 'Fence') running.fence(copying, ageMs);
     else running.takeOver(copying, BigInt(order.revision));
     const isDone = () => !['Fencing', 'TakingOver', 'TakingBack'].includes(running.state.phase);
+    // After the timeout, the answer has the phase and the last failure.
     await this.#tools.bell.until(isDone, AbortSignal.timeout(answerWithinMs)).catch(() => undefined);
   }
 

@@ -1,9 +1,12 @@
-// The fence stops all writes at the source. It is the alarm CORRUPT, and a role that names the copy. The alarm has the cluster ID of the copy in
-// the place of a member's ID, so etcd keeps it apart from each other alarm. Neither makes a revision, and both survive restarts.
-// Danger avoided: a fence is taken for corruption, or the end of a fence lets a corrupt cluster accept writes.
+// The fence stops all writes at the source. It is a role that names the copy, and two alarms CORRUPT: one that all attempts of the copy share,
+// and one of the attempt. None of them makes a revision, and all survive restarts.
+// Dangers avoided: a fence is taken for corruption, or the end of a fence lets a corrupt cluster accept writes. A late call of an earlier attempt
+// ends the fence of a later one.
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import { fenceRoles, type AuthEntry } from '../../etcd/auth.ts';
 import type { Call } from '../../etcd/call.ts';
+import { toHex } from '../../etcd/endpoint.ts';
+import { isAttemptAlarm, isFenceAlarm } from '../../etcd/fence-alarms.ts';
 import { AlarmRequest_AlarmAction as Action, AlarmType, Auth, KV, Maintenance } from '../../etcd/gen/rpc_pb.ts';
 import { etcdError } from '../../etcd/grpc-errors.ts';
 
@@ -27,60 +30,83 @@ export class FenceRefused extends Error {
 
 /** `copy`, here and below: its cluster ID in hexadecimal. */
 export async function readFence(source: Fenceable, copy: string): Promise<Fence> {
-  const { hasRole, hasAlarm, ...rest } = await read(source, copy);
+  const { hasRole, raised, ...rest } = await read(source, copy);
+  const hasAlarm = raised.length > 0;
   return { own: hasRole && hasAlarm ? 'Whole' : hasRole || hasAlarm ? 'Partly' : 'None', ...rest };
+}
+
+/** The IDs in all alarms CORRUPT, of fences or not. */
+export async function corruptAlarms(source: Fenceable): Promise<readonly string[]> {
+  const { alarms } = await source.call().ask(Maintenance.method.alarm, { action: Action.GET });
+  return alarms.filter((each) => each.alarm === AlarmType.CORRUPT).map(({ memberID }) => toHex(memberID));
 }
 
 /**
  * Resolves to the last revision of the source. Can be repeated. After any error, a part of the fence can stand: only `endFence` ends that.
- * Throws `FenceRefused` for an alarm or a fence of others.
+ * Throws `FenceRefused` for an alarm or a fence of others. `attempts`, here and below: IDs from `attemptAlarm`.
  */
-export async function raiseFence(source: Fenceable, copy: string): Promise<bigint> {
+export async function raiseFence(source: Fenceable, copy: string, ...attempts: string[]): Promise<bigint> {
   const before = refusingOthers(await read(source, copy));
   if (!before.hasRole) {
     await source.call().ask(Auth.method.roleAdd, { name: fenceRoles + copy });
     // Of two copies that begin at once, at least one sees the role of the other.
     refusingOthers(await read(source, copy));
   }
-  await stopWrites(source, copy);
+  await stopWrites(source, [copy, ...attempts]);
   return source.call().catchUp();
 }
 
-/** For a fence that has stood. Raises it again, whatever others have done. Resolves to whether the source was open for writes. */
-export async function keepFence(source: Fenceable, copy: string): Promise<boolean> {
-  const { hasRole, hasAlarm } = await read(source, copy);
+/**
+ * For the fence of a takeover, after which no attempt follows. Raises it again, whatever others have done. Resolves to whether the source was
+ * open for writes.
+ */
+export async function keepFence(source: Fenceable, copy: string, ...attempts: string[]): Promise<boolean> {
+  const { hasRole, raised } = await read(source, copy);
   if (!hasRole) await source.call().ask(Auth.method.roleAdd, { name: fenceRoles + copy });
-  if (hasAlarm && (await refusesWrites(source))) return false;
-  await stopWrites(source, copy);
-  return true;
+  const wasOpen = raised.length === 0 || !(await refusesWrites(source));
+  const wanted = [...new Set([copy, ...attempts, ...raised])];
+  if (wasOpen || wanted.length > raised.length) await stopWrites(source, wanted);
+  return wasOpen;
 }
 
-/** Ends what this copy has raised, and nothing else. The role goes last, so the alarm never stands without its explanation. */
-export async function endFence(source: Fenceable, copy: string): Promise<void> {
-  await alarm(source, copy, Action.DEACTIVATE);
-  if ((await read(source, copy)).hasRole) await source.call().ask(Auth.method.roleDelete, { role: fenceRoles + copy });
+/**
+ * Ends the alarms of these attempts, and the shared parts unless another attempt has its alarm. The role goes last, so no alarm stands without
+ * its explanation.
+ */
+export async function endFence(source: Fenceable, copy: string, ...attempts: string[]): Promise<void> {
+  const own = attempts.filter((id) => isAttemptAlarm(copy, id));
+  await setAlarms(source, own, Action.DEACTIVATE);
+  const { hasRole, raised } = await read(source, copy);
+  if (raised.some((id) => id !== copy)) return;
+  await setAlarms(source, [copy], Action.DEACTIVATE);
+  if (hasRole) await source.call().ask(Auth.method.roleDelete, { role: fenceRoles + copy });
 }
 
 /** What a copy gets of the users and roles of its source. With such a role, corruption of the copy could look like a fence. */
 export const withoutFences = (entries: readonly AuthEntry[]): readonly AuthEntry[] =>
   entries.filter((entry) => !('role' in entry && entry.role.startsWith(fenceRoles)));
 
-type Found = Omit<Fence, 'own'> & { readonly hasRole: boolean; readonly hasAlarm: boolean };
+interface Found extends Omit<Fence, 'own'> {
+  readonly hasRole: boolean;
+  /** The IDs in the alarms of this copy. */
+  readonly raised: readonly string[];
+}
 
 /** Both answers go through the log of the source, so they are not old. */
 async function read(source: Fenceable, copy: string): Promise<Found> {
+  const call = source.call();
   const [{ alarms }, { roles, header }] = await Promise.all([
-    source.call().ask(Maintenance.method.alarm, { action: Action.GET }),
-    source.call().ask(Auth.method.roleList, {}),
+    call.ask(Maintenance.method.alarm, { action: Action.GET }),
+    call.ask(Auth.method.roleList, {}),
   ]);
   if (header?.clusterId === idOf(copy)) throw new FenceRefused('standby.endpoints.urls lead to the copy itself.');
   const copies = roles.filter((role) => role.startsWith(fenceRoles)).map((role) => role.slice(fenceRoles.length));
   const isOf = (id: string) => (each: (typeof alarms)[number]) =>
-    each.alarm === AlarmType.CORRUPT && each.memberID === idOf(id);
+    each.alarm === AlarmType.CORRUPT && idOf(id) > 0n && isFenceAlarm(id, toHex(each.memberID));
   const ofOthers = alarms.filter((each) => ![copy, ...copies].some((id) => isOf(id)(each)));
   return {
     hasRole: copies.includes(copy),
-    hasAlarm: alarms.some(isOf(copy)),
+    raised: alarms.filter(isOf(copy)).map(({ memberID }) => toHex(memberID)),
     others: copies.filter((id) => id !== copy),
     alarms: [...new Set(ofOthers.map((each) => (each.alarm === AlarmType.NOSPACE ? 'NoSpace' : 'Corrupt')))],
   };
@@ -97,18 +123,25 @@ function refusingOthers(found: Found): Found {
   return found;
 }
 
-async function stopWrites(source: Fenceable, copy: string): Promise<void> {
-  await alarm(source, copy, Action.ACTIVATE);
+async function stopWrites(source: Fenceable, ids: readonly string[]): Promise<void> {
+  await setAlarms(source, ids, Action.ACTIVATE);
   if (await refusesWrites(source)) return;
-  // Until 3.5, a later alarm NOSPACE takes the effect of this one away, and this one stays in the list.
-  await alarm(source, copy, Action.DEACTIVATE);
-  await alarm(source, copy, Action.ACTIVATE);
+  // Until 3.5, a later alarm NOSPACE takes the effect of these away, and they stay in the list. Only the first one of a list has an effect.
+  await setAlarms(source, ids, Action.DEACTIVATE);
+  await setAlarms(source, ids, Action.ACTIVATE);
   if (!(await refusesWrites(source)))
     throw new FenceRefused('The source accepts writes in spite of the alarm CORRUPT.');
 }
 
-const alarm = (source: Fenceable, copy: string, action: (typeof Action)['ACTIVATE' | 'DEACTIVATE']) =>
-  source.call().ask(Maintenance.method.alarm, { action, memberID: idOf(copy), alarm: AlarmType.CORRUPT });
+/** One after the other, so at most one call can be delayed in the network. */
+async function setAlarms(
+  source: Fenceable,
+  ids: readonly string[],
+  action: (typeof Action)['ACTIVATE' | 'DEACTIVATE'],
+) {
+  for (const id of ids)
+    await source.call().ask(Maintenance.method.alarm, { action, memberID: idOf(id), alarm: AlarmType.CORRUPT });
+}
 
 /** The range ends before it starts, so this write changes nothing. */
 async function refusesWrites(source: Fenceable): Promise<boolean> {

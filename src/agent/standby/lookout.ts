@@ -4,7 +4,7 @@ import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { fenceRoles } from '../../etcd/auth.ts';
 import { severalClusters } from './base.ts';
 import type { Answering, FedCopy, FeederState, Finding, SourceState } from './feed-task.ts';
-import { readFence } from './fence.ts';
+import { corruptAlarms, readFence } from './fence.ts';
 import { differencesAmong, findingsOf } from './findings.ts';
 import type { SourceLine } from './source-line.ts';
 import type { FeedTools } from './tools.ts';
@@ -100,10 +100,11 @@ export class Lookout {
     const time = new Date().toISOString();
     const origin = await source.originAt(line);
     const { version, dbSize, errors } = await line.call().status();
-    const [{ members }, { isOn, fences }, { alarms }] = await Promise.all([
+    const [{ members }, { isOn, fences }, { alarms }, corrupt] = await Promise.all([
       line.call().ask(Cluster.method.memberList, {}),
       users.mark(line),
       errors.length === 0 ? { alarms: [] } : readFence(line, ''),
+      errors.length === 0 ? [] : corruptAlarms(line),
     ]);
     if (this.#quota?.line !== line)
       this.#quota = { line, bytes: (await line.metrics())('etcd_server_quota_backend_bytes') };
@@ -118,6 +119,7 @@ export class Lookout {
       hasAuth: isOn,
       ...(isPasswordPlain ? { isPasswordPlain } : {}),
       alarms,
+      corruptAlarms: corrupt,
       fencedFor: fences.map((role) => role.slice(fenceRoles.length)),
       members: members.map(({ ID, name, clientURLs }) => ({ id: toHex(ID), name, clientURLs })),
     };

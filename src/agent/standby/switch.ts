@@ -2,18 +2,16 @@
 // Each step finds out what an earlier feeder has done of it, so an order can be repeated at any time.
 // Danger avoided: the source accepts a write that the copy does not get.
 import { wordsOf } from '../failure.ts';
+import { AttemptFence, Expired, type FenceTools } from './attempt-fence.ts';
 import type { Copying } from './copying.ts';
 import type { SwitchFailure, SwitchState } from './feed-task.ts';
 import type { Feeding } from './feeding.ts';
-import { endFence, FenceRefused, keepFence, raiseFence, readFence } from './fence.ts';
-import type { SourceLine } from './source-line.ts';
+import { FenceRefused } from './fence.ts';
 import type { FeedTools } from './tools.ts';
 import { Halt, isAboutSource, ofSource, shown, Trouble } from './trouble.ts';
-import { pause, unless, type Turns } from './waiting.ts';
+import { pause, unless } from './waiting.ts';
 
-export interface SwitchTools extends FeedTools {
-  /** For calls that raise or end a fence, of all switches. So no raising overtakes an end. */
-  readonly atFence: Turns;
+export interface SwitchTools extends FeedTools, FenceTools {
   /** Brings the state of the source up to date. */
   readonly look: () => Promise<void>;
   readonly stopping: AbortSignal;
@@ -25,16 +23,13 @@ const guardMs = 500;
 /** Longer than an election. After this, the copy takes over without the source. */
 const forSourceMs = 3_000;
 
-/** A feeder that was cut off must not fence a source that its successor has opened. */
-const fenceOrderMs = 10_000;
-
 /** Etcd gives a request up after 7 s. */
 const lateMs = 8_000;
 
 export class Switch {
   readonly operation: string;
   phase: SwitchState['phase'] | undefined;
-  readonly #clusterID: string;
+  readonly #attempt: AttemptFence;
   readonly #tools: SwitchTools;
   /** Aborted when the switch is taken back. */
   readonly #forward = new AbortController();
@@ -42,15 +37,11 @@ export class Switch {
   #revision: bigint | undefined;
   #failure: SwitchState['failure'];
   #raisedAgain = 0;
-  /** When the order Fence came last. */
-  #orderedAt = 0;
-  /** A call that raises the fence got no answer. */
-  #isUnsure = false;
 
   /** `clusterID`: of the copy. */
   constructor(operation: string, clusterID: string, tools: SwitchTools) {
     this.operation = operation;
-    this.#clusterID = clusterID;
+    this.#attempt = new AttemptFence(clusterID, operation, tools);
     this.#tools = tools;
   }
 
@@ -64,8 +55,9 @@ export class Switch {
     return this.phase === 'TakingOver' || this.phase === 'TakenOver';
   }
 
-  fence(copying: Copying): void {
-    this.#orderedAt = performance.now();
+  /** `ageMs`: of the order. */
+  fence(copying: Copying, ageMs: number): void {
+    this.#attempt.renew(ageMs);
     if (this.phase === undefined) void this.#do('Fencing', 'Equal', (signal) => this.#fence(copying, signal), copying);
   }
 
@@ -133,10 +125,7 @@ export class Switch {
     feeding.switching(this.#forward.signal);
     await feeding.quiet();
     if (copying.feeding !== feeding) throw notFollowing(copying);
-    const revision = await this.#raise((line) => {
-      if (performance.now() - this.#orderedAt > fenceOrderMs) throw new Expired();
-      return raiseFence(line, this.#clusterID);
-    }, signal);
+    const revision = await this.#attempt.raise(signal);
     await whileFed(copying, feeding, bell, signal, (fed) => feeding.settle(revision, fed));
     const [isEqual] = await Promise.all([feeding.compareLast(), feeding.giveUsers(true)]);
     if (!isEqual) throw new Trouble('SourceRefused', 'The source and the copy have compacted different revisions.');
@@ -149,24 +138,6 @@ export class Switch {
     await this.#tools.bell.until(() => copying.feeding?.hasBegun === true || isOver(), signal);
     if (copying.feeding === undefined || isOver()) throw notFollowing(copying);
     return copying.feeding;
-  }
-
-  async #raise<T>(calls: (line: SourceLine) => Promise<T>, signal: AbortSignal): Promise<T> {
-    const { source, atFence } = this.#tools;
-    const answer = await source.use((line) =>
-      atFence.take(async () => {
-        signal.throwIfAborted();
-        try {
-          return await calls(line);
-        } catch (error) {
-          if (error instanceof FenceRefused || error instanceof Expired) return error;
-          this.#isUnsure = true;
-          throw error;
-        }
-      }),
-    );
-    if (answer instanceof FenceRefused || answer instanceof Expired) throw answer;
-    return answer;
   }
 
   async #takeOver(copying: Copying, revision: bigint, signal: AbortSignal): Promise<void> {
@@ -218,7 +189,7 @@ export class Switch {
   }
 
   async #keep(signal: AbortSignal): Promise<boolean> {
-    const wasOpen = await this.#raise((line) => keepFence(line, this.#clusterID), signal);
+    const wasOpen = await this.#attempt.keep(signal);
     if (wasOpen) this.#raisedAgain += 1;
     return wasOpen;
   }
@@ -230,30 +201,18 @@ export class Switch {
   }
 
   async #takeBack(signal: AbortSignal): Promise<void> {
-    await this.#endFence(signal);
-    await unless(AbortSignal.timeout(guardMs), this.#tools.look()).catch(() => undefined);
-    // The source can still apply a call that got no answer.
-    if (this.#isUnsure) void pause(lateMs, signal).then(() => this.#endFence(signal).catch(() => undefined));
-  }
-
-  async #endFence(signal: AbortSignal): Promise<void> {
-    const { source, atFence, users } = this.#tools;
-    using line = await source.connect({ ofAnyPast: true });
-    await atFence.take(async () => {
-      signal.throwIfAborted();
-      await endFence(line, this.#clusterID);
-      if ((await readFence(line, this.#clusterID)).own !== 'None')
-        throw new Trouble('SourceRefused', 'The fence still stands.');
-    });
-    await users.mark(line, true);
+    const { source, users } = this.#tools;
+    await this.#attempt.end(signal);
+    const refreshed = source.use((line) => users.mark(line, true)).then(this.#tools.look);
+    // Only makes the answer current. The next look does the same, and reports its error.
+    await unless(AbortSignal.timeout(guardMs), refreshed).catch(() => undefined);
+    if (!this.#attempt.isUnsure) return;
+    // If this fails, the state shows the fence, and the operator orders EndFence.
+    void pause(lateMs, signal).then(() => this.#attempt.end(signal).catch(() => undefined));
   }
 }
 
 class NotFollowing extends Error {}
-
-class Expired extends NotFollowing {
-  override readonly message = `The feeder could not stop the writes of the source within ${fenceOrderMs / 1000} s.`;
-}
 
 const notFollowing = ({ problem }: Copying): Error => new NotFollowing(problem?.message ?? 'The copy does not follow.');
 
@@ -277,7 +236,7 @@ function failureOf(error: unknown): {
   readonly isFinal: boolean;
 } {
   const message = `${wordsOf(error)}.`;
-  if (error instanceof NotFollowing) return { why: 'NotFollowing', message, isFinal: true };
+  if (error instanceof NotFollowing || error instanceof Expired) return { why: 'NotFollowing', message, isFinal: true };
   if (error instanceof FenceRefused) return { why: 'SourceHasAlarm', message, isFinal: true };
   const problem = ofSource(error);
   const why = failures[problem.why] ?? 'SourceFailed';

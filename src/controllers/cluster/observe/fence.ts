@@ -2,6 +2,7 @@
 import { fenceRoles } from '../../../etcd/auth.ts';
 import { endpointOf, type Asked } from '../../../etcd/endpoint.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
+import { isFenceAlarm } from '../../../etcd/fence-alarms.ts';
 import { answerOf } from '../assess/members.ts';
 import type { Observed } from '../observed/observed.ts';
 
@@ -24,7 +25,9 @@ export async function observeFence(
   const [clusterID] = entries
     .flatMap((entry) => (entry.kind === 'Role' && entry.role.startsWith(fenceRoles) ? [entry.role] : []))
     .map((role) => role.slice(fenceRoles.length))
-    .filter((id) => /^[0-9a-f]{1,16}$/.test(id) && (named.includes(id) || named.includes(undefined)));
+    .filter(
+      (id) => /^[0-9a-f]{1,16}$/.test(id) && named.some((alarm) => alarm === undefined || isFenceAlarm(id, alarm)),
+    );
   return clusterID === undefined ? {} : { fence: { clusterID } };
 }
 

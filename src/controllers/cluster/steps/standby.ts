@@ -82,5 +82,5 @@ export const standbySteps: Definitions<StandbyStep> = {
 export function orderFeeder({ standby }: Observed, order: Order): OrderStep[] {
   const host = standby?.pods[0]?.running?.ip;
   if (standby?.state === undefined || host === undefined) return [];
-  return [{ kind: 'OrderFeeder', host, order: { ...order, run: standby.state.run } }];
+  return [{ kind: 'OrderFeeder', host, order: { ...order, run: standby.state.run, stateTime: standby.state.time } }];
 }

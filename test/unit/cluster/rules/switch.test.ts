@@ -1,8 +1,9 @@
 // The rule switch: when a switch begins, when it is taken back, and in which order the members take over.
-import { describe } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { rulesWithout } from '../../../../src/controllers/cluster/plan.ts';
 import { switching } from '../../../../src/controllers/cluster/rules/objects/switch.ts';
 import { switchFinalizer } from '../../../../src/crd/labels.ts';
+import { attemptAlarm } from '../../../../src/etcd/fence-alarms.ts';
 import { nameOf, observed, pod, withSpec, withStatus, type Modifier } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
 import {
@@ -26,6 +27,7 @@ import {
 } from '../../../support/switching.ts';
 
 const acts = (reason: string, ...steps: readonly string[]) => ({ kind: 'act', reason, steps }) as const;
+const endFenceCommands = ['etcdctl alarm disarm', 'etcdctl role delete etcdoperator.dev/replaced-c1'];
 const holds = ['deletion', 'pause'];
 const waits = (reason: string) => ({ kind: 'wait', reason, holds }) as const;
 const forAll = (step: string) => ['a', 'b', 'c'].map((short) => `${step} ${nameOf(short)}`);
@@ -140,12 +142,41 @@ describe('the way back', () => {
     'without a feeder, a person gets the commands': {
       given: readyCopy(inPhase('TakingBack'), noFeeder, deleted, after(20)),
       says: { kind: 'stalled', reason: 'TakingBack', holds },
-      commands: ['etcdctl alarm disarm', 'etcdctl role delete etcdoperator.dev/replaced-c1'],
+      commands: endFenceCommands,
     },
     'the source accepts writes again': {
       given: readyCopy(inPhase('TakingBack', { phase: 'TakenBack' })),
       says: acts('FinishingSwitch', 'SetPhase Following', 'RecordSwitch go'),
     },
+  });
+});
+
+describe('a fence that arrives after the take-back', () => {
+  const takenBack = withStatus({ switch: { ...note, cause: 'No.', completionTime: note.startTime } });
+  const alarm = attemptAlarm('c1', 'earlier');
+  const ends = acts('TakingBack', 'OrderFeeder EndFence');
+  const fenced = sourceIs({ corruptAlarms: ['c1', 'beef', alarm] });
+  table(switching, {
+    'its alarms': { given: readyCopy(takenBack, fenced), says: ends, commands: endFenceCommands },
+    'only its role': {
+      given: readyCopy(takenBack, sourceIs({ corruptAlarms: [], fencedFor: ['c1'] })),
+      says: ends,
+      commands: endFenceCommands,
+    },
+    'alarms of others stay': {
+      given: readyCopy(takenBack, sourceIs({ corruptAlarms: ['0', 'beef', attemptAlarm('beef', 'earlier')] })),
+    },
+    'a feeder of an earlier release gets no order': { given: readyCopy(takenBack, sourceIs({ fencedFor: ['c1'] })) },
+    'nor one that has lost the source': {
+      given: readyCopy(takenBack, fenced, sourceIs({ time: '2020-01-01T00:00:00Z' })),
+    },
+    'the fence of a takeover stays': {
+      given: readyCopy(takenOver({ completionTime: note.startTime }), withMetadata({ finalizers: [] }), fenced),
+    },
+  });
+  test('the order names only the alarms of attempts of this copy, and the time of the state', () => {
+    const order = { alarms: [alarm], stateTime: note.startTime };
+    expect(switching.decide(readyCopy(takenBack, fenced))).toMatchObject({ steps: [{ order }] });
   });
 });
 

@@ -14,6 +14,7 @@ import { copyMembers } from '../../assess/standby.ts';
 import { answeringPods, feederOn, lateRevision, openSwitch } from '../../assess/switch.ts';
 import { acceptedTasks, finalizersOf } from '../../assess/wanted.ts';
 import { letClientsIn, moveServices, stopSource, tryTakeover } from '../../gates/clients.ts';
+import { endLateFence } from '../../gates/late-fence.ts';
 import { serviceObstacles, unpausedSource } from '../../gates/old-objects.ts';
 import { interruptions, obstaclesOf, unreadyMembers } from '../../gates/ready-to-switch.ts';
 import { act, actIfAny, waitUntil, type Rule, type Verdict } from '../../gates/rule.ts';
@@ -31,7 +32,7 @@ export const switching: Rule = {
   avoids: 'Both clusters accept writes, a write of the source is lost, or the source stays without writes.',
   decide(o) {
     const note = openSwitch(o);
-    if (note === undefined) return begin(o);
+    if (note === undefined) return endLateFence(o) ?? begin(o);
     const phase = o.standby?.phase;
     if (phase === 'Fencing') return fencing(o, note);
     if (phase === 'TakingBack') return takeBack(o, note);

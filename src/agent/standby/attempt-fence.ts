@@ -1,0 +1,95 @@
+// The fence of one attempt to switch, raised and ended in order through the feeder's connection to the source.
+// Danger avoided: a feeder that was cut off or frozen fences a source that its successor has opened, or opens one that its successor has fenced.
+import { attemptAlarm } from '../../etcd/fence-alarms.ts';
+import type { Endpoints } from './endpoints.ts';
+import { endFence, FenceRefused, keepFence, raiseFence } from './fence.ts';
+import type { SourceLine } from './source-line.ts';
+import type { Turns } from './waiting.ts';
+
+export interface FenceTools {
+  readonly source: Endpoints;
+  /** For calls that raise or end a fence, of all switches. So no raising overtakes an end. */
+  readonly atFence: Turns;
+}
+
+const fenceOrderMs = 10_000;
+
+export class Expired extends Error {
+  override readonly message = `The feeder could not stop the writes of the source within ${fenceOrderMs / 1000} s.`;
+}
+
+export class AttemptFence {
+  /** A call that raises the fence got no answer, so the source can still apply it. */
+  isUnsure = false;
+  readonly #copy: string;
+  readonly #alarm: string;
+  readonly #tools: FenceTools;
+  #expiresAt = 0;
+
+  /** `copy`: its cluster ID. */
+  constructor(copy: string, attempt: string, tools: FenceTools) {
+    this.#copy = copy;
+    this.#alarm = attemptAlarm(copy, attempt);
+    this.#tools = tools;
+  }
+
+  /** `ageMs`: how long the order Fence has been on its way. */
+  renew(ageMs: number): void {
+    this.#expiresAt = Math.max(this.#expiresAt, performance.now() + fenceOrderMs - ageMs);
+  }
+
+  /** Resolves to the last revision of the source. Checks the expiry before each call, because the process can freeze between two. */
+  raise(signal: AbortSignal): Promise<bigint> {
+    return this.#raising((line) => {
+      const call = () => {
+        if (performance.now() > this.#expiresAt) throw new Expired();
+        return line.call();
+      };
+      return raiseFence({ call }, this.#copy, this.#alarm);
+    }, signal);
+  }
+
+  /** After the decision to take over, which never expires. Resolves to whether the source was open for writes. */
+  keep(signal: AbortSignal): Promise<boolean> {
+    return this.#raising((line) => keepFence(line, this.#copy, this.#alarm), signal);
+  }
+
+  end(signal: AbortSignal): Promise<void> {
+    return endAttempts(this.#tools, this.#copy, [this.#alarm], signal);
+  }
+
+  async #raising<T>(calls: (line: SourceLine) => Promise<T>, signal: AbortSignal): Promise<T> {
+    const { source, atFence } = this.#tools;
+    const answer = await source.use((line) =>
+      atFence.take(async () => {
+        signal.throwIfAborted();
+        try {
+          return await calls(line);
+        } catch (error) {
+          // Thrown below: `use` would take these for failures of the connection.
+          if (error instanceof FenceRefused || error instanceof Expired) return error;
+          this.isUnsure = true;
+          throw error;
+        }
+      }),
+    );
+    if (answer instanceof FenceRefused || answer instanceof Expired) throw answer;
+    return answer;
+  }
+}
+
+/** Ends the fences with these alarms. */
+export async function endAttempts(
+  { source, atFence }: FenceTools,
+  copy: string,
+  alarms: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  const end = (line: SourceLine) =>
+    atFence.take(async () => {
+      signal.throwIfAborted();
+      await endFence(line, copy, ...alarms);
+    });
+  using line = await source.connect({ ofAnyPast: true });
+  await end(line);
+}
