@@ -868,6 +868,7 @@ test/unit/kube/overload.test.ts:
 test/unit/cluster/ready-to-switch.test.ts:
   - no switch begins from an EtcdCluster that is not paused, or with a Service of another application
   - the status names the writes that the source has accepted after the takeover
+  - no switch begins while the members have no room for writes
   - no switch begins that would give root another password than the one that the feeder logs in with
 test/contract/standby-move.contract.ts:
   - a move loses no acknowledged write, and no password that was changed while the copy followed
@@ -884,6 +885,10 @@ test/contract/standby-attempts.test.ts:
   - a feeder that was cut off with the order TakeBack does not open the source after a later takeover
   - the time that the order Fence has spent on its way counts for its expiry
   - the order EndFence never ends a later fence
+test/contract/standby-cutover.test.ts:
+  - the fence ends also where a health check admits no new connection
+  - a source that answers only over an open connection is not silent
+  - a full copy is defragmented before the fence
 test/contract/standby-source.test.ts:
   - the password of a source goes over https if any of its URLs has https
 test/unit/agent/feed-parts.test.ts:

@@ -53,6 +53,7 @@ export class Move implements AsyncDisposable {
   clusterID = '';
   /** For the next feeder. */
   given: FeedTask['source'] = { urls: [] };
+  clientNames: readonly string[] = [];
   /** What starts the agent. */
   program: readonly string[] = ['--disable-warning=ExperimentalWarning', 'src/agent/main.ts'];
   environment: Readonly<Record<string, string>> = {};
@@ -121,7 +122,8 @@ export class Move implements AsyncDisposable {
   async startFeeder(): Promise<void> {
     await this.endFeeder();
     this.#number += 1;
-    const { pid, kill } = this.spawnFeeder({ kind: 'Feed', number: this.#number, source: this.given, host: this.host });
+    const { given: source, host, clientNames } = this;
+    const { pid, kill } = this.spawnFeeder({ kind: 'Feed', number: this.#number, source, host, clientNames });
     this.pid = pid;
     this.#kill = kill;
     await this.until(() => this.state());

@@ -88,6 +88,11 @@ export class Feeder implements Disposable {
     return this.#inTurn(() => this.#commit(requests.map(asRoot)));
   }
 
+  /** Resolves when all members have confirmed a new entry of this feeder. */
+  async confirmLead(): Promise<void> {
+    await this.#inTurn(() => this.#commit([emptyEntry]));
+  }
+
   /** Meanwhile the members answer logins, linearizable reads, and reads of users and roles. At other times a client must not trust a copy. */
   async answering<T>(calls: () => Promise<T>): Promise<T> {
     this.#answering += 1;

@@ -90,6 +90,9 @@ export async function endAttempts(
       signal.throwIfAborted();
       await endFence(line, copy, ...alarms);
     });
-  using line = await source.connect({ ofAnyPast: true });
-  await end(line);
+  // The open line comes first: a health check turns new connections away from a fenced source. If it fails, the error of the new one counts.
+  await source.use(end).catch(async () => {
+    using line = await source.connect({ ofAnyPast: true });
+    await end(line);
+  });
 }

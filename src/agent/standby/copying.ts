@@ -49,7 +49,7 @@ export class Copying implements Disposable {
   get state(): CopyState {
     const { base, members } = this.copy;
     const feeding = this.feeding?.hasBegun === true ? this.feeding : undefined;
-    const { revision, completeTime, compared, hasUsers = false } = feeding ?? {};
+    const { revision, completeTime, compared, hasUsers = false, defragmentationFailure } = feeding ?? {};
     return withoutUndefined<CopyState>({
       base,
       ...(this.members?.state ?? { members: members.map(({ name }) => ({ name })) }),
@@ -57,6 +57,7 @@ export class Copying implements Disposable {
       completeTime: completeTime === undefined ? undefined : new Date(completeTime).toISOString(),
       compared: compared && { revision: String(compared.revision), time: rfc3339(compared.time) },
       hasUsers,
+      defragmentationFailure,
     });
   }
 

@@ -46,7 +46,10 @@ export class Endpoints {
   readonly #seen = new Map<string, { readonly address: Address; readonly time: number }>();
   /** The most that is known of the source. Undefined: any cluster will do. */
   #origin: Origin | undefined;
+  /** Undefined after a failure. */
   #standing: Promise<SourceLine> | undefined;
+  /** The last line of `use`. It stays open until another one works: behind the fence, a health check can turn new connections away. */
+  #held: SourceLine | undefined;
 
   /** `root`: has the mounted folders. */
   constructor(given: FeedTask['source'], root: string) {
@@ -58,7 +61,7 @@ export class Endpoints {
   expect(origin: Origin | undefined): void {
     this.#origin = origin;
     this.isInDoubt = false;
-    this.#drop(this.#standing);
+    this.#standing = undefined;
   }
 
   /** The source has answered there. */
@@ -79,11 +82,11 @@ export class Endpoints {
 
   /** For short calls, on a line that stays open. Throws a `Problem`. */
   async use<T>(calls: (line: SourceLine) => Promise<T>): Promise<T> {
-    const standing = (this.#standing ??= this.connect());
+    const standing = (this.#standing ??= this.#reconnect());
     try {
       return await calls(await standing);
     } catch (error) {
-      this.#drop(standing);
+      if (standing === this.#standing) this.#standing = undefined;
       throw ofSource(error);
     }
   }
@@ -133,7 +136,7 @@ export class Endpoints {
     return line?.connection.visit.token !== undefined;
   }
 
-  /** Sends no password. `ofMembers`: their client URLs. */
+  /** Sends no password. Also asks over the line of `use`. `ofMembers`: their client URLs. */
   async survey(ofMembers: readonly string[]): Promise<Survey> {
     const meant = this.#origin?.clusterID;
     const [given, listed] = await Promise.all([this.#resolve(this.#given.urls), this.#resolve(ofMembers)]);
@@ -141,10 +144,15 @@ export class Endpoints {
     const serverName = given.addresses.find(({ isSecure }) => isSecure)?.serverName;
     const others = listed.addresses.map((each) => ({ ...each, otherName: serverName }));
     const all = new Map([...others, ...this.#remembered(), ...given.addresses].map((each) => [keyOf(each), each]));
-    const lines = (await Promise.all([...all.values()].map((each) => this.#glance(each)))).flat();
+    const [held, ...glanced] = await Promise.all([
+      this.#heldIfAnswering(),
+      ...[...all.values()].map((each) => this.#glance(each)),
+    ]);
+    const lines = glanced.flat();
     const keys = new Set(given.addresses.map(keyOf));
     const ids = new Set(lines.filter(({ address }) => keys.has(keyOf(address))).map((each) => toHex(each.clusterID)));
-    const own = lines.filter(({ clusterID }) => toHex(clusterID) === meant);
+    const meantLines = [...held, ...lines].filter(({ clusterID }) => toHex(clusterID) === meant);
+    const own = [...new Map(meantLines.map((line) => [keyOf(line.address), line])).values()];
     for (const { address } of own) this.#seen.set(keyOf(address), { address, time: performance.now() });
     const answering = own.map(({ address, memberID }) => ({
       address: address.host,
@@ -172,11 +180,26 @@ export class Endpoints {
     return seen;
   }
 
-  #drop(standing: Promise<SourceLine> | undefined): void {
-    if (standing !== this.#standing) return;
-    this.#standing = undefined;
-    // Other calls are possibly under way.
-    standing?.then((line) => setTimeout(() => line[Symbol.dispose](), 5_000).unref()).catch(() => undefined);
+  async #reconnect(): Promise<SourceLine> {
+    try {
+      const line = await this.connect();
+      const replaced = this.#held;
+      this.#held = line;
+      // Other calls are possibly under way.
+      setTimeout(() => replaced?.[Symbol.dispose](), 5_000).unref();
+      return line;
+    } catch (error) {
+      const held = this.#held;
+      if (held === undefined) throw error;
+      // The error of the new connection says more, because it is that of the most telling address.
+      await this.#check(held, {}).catch(() => Promise.reject(error));
+      return held;
+    }
+  }
+
+  async #heldIfAnswering(): Promise<SourceLine[]> {
+    const held = this.#held;
+    return held !== undefined && (await held.answers()) ? [held] : [];
   }
 
   async #usable(): Promise<Resolved> {
@@ -219,22 +242,26 @@ export class Endpoints {
     }
   }
 
-  async #enter(address: Address, { ofAnyPast, notLeader }: Wish): Promise<SourceLine> {
+  async #enter(address: Address, wish: Wish): Promise<SourceLine> {
     const line = await this.#open(address, true);
     try {
-      this.#refuseOther(line);
-      await line.logIn();
-      const { version, isLearner, leader } = await line.call().status();
-      if (!isAtLeast(version, '3.4.0'))
-        throw new Trouble('SourceTooOld', `The source has etcd ${version}. Upgrade it to 3.4 first.`);
-      if (isLearner || leader === 0n || (notLeader === true && leader === line.memberID))
-        throw new EtcdError('NoLeader', 'the member is no voter with a leader');
-      if (ofAnyPast === undefined) await this.originAt(line);
+      await this.#check(line, wish);
       return line;
     } catch (error) {
       line[Symbol.dispose]();
       throw error;
     }
+  }
+
+  async #check(line: SourceLine, { ofAnyPast, notLeader }: Wish): Promise<void> {
+    this.#refuseOther(line);
+    await line.logIn();
+    const { version, isLearner, leader } = await line.call().status();
+    if (!isAtLeast(version, '3.4.0'))
+      throw new Trouble('SourceTooOld', `The source has etcd ${version}. Upgrade it to 3.4 first.`);
+    if (isLearner || leader === 0n || (notLeader === true && leader === line.memberID))
+      throw new EtcdError('NoLeader', 'the member is no voter with a leader');
+    if (ofAnyPast === undefined) await this.originAt(line);
   }
 
   #refuseOther({ clusterID, address }: SourceLine): void {

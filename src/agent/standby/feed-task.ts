@@ -1,6 +1,7 @@
 // What the operator asks of the feeder of a copy, and what the feeder answers. The feeder runs until its Pod is stopped. It ends by itself for
 // no trouble, and names the trouble in its state. Times are RFC 3339, revisions and terms are decimal digits, IDs are hexadecimal.
 import type { RestoredVolume } from '../task.ts';
+import type { Space } from '../../etcd/copy-space.ts';
 
 /** For the operator and the restore Pods. Both sides know each other by the key. */
 export const feederPort = 2390;
@@ -146,8 +147,10 @@ export interface SourceState extends Origin {
   readonly version: string;
   /** Bytes. */
   readonly size: number;
-  /** Bytes. Absent if the source shows no metrics. */
+  /** Bytes. Absent if the source has none, or does not show it. */
   readonly quota?: number;
+  /** What the source shows only over HTTP, which its client port does not serve. Absent in earlier releases. */
+  readonly unchecked?: readonly ('V2Keys' | 'Quota')[];
   readonly hasAuth: boolean;
   /** All URLs have http, and the feeder sends a password. */
   readonly isPasswordPlain?: true;
@@ -164,7 +167,7 @@ export interface SourceState extends Origin {
 
 /** An obstacle to a switch that only the feeder can see. */
 export interface Finding {
-  readonly cause: 'HasV2Keys' | 'CopyNotTrusted' | 'ClientRefused' | 'NameMissing' | 'MembersDiffer';
+  readonly cause: 'HasV2Keys' | 'CopyNotTrusted' | 'ClientRefused' | 'NameMissing' | 'MembersDiffer' | 'CheckFailed';
   readonly message: string;
 }
 
@@ -190,8 +193,15 @@ export interface CopyState {
   readonly base: string;
   /** Absent until a member has answered. */
   readonly clusterID?: string;
-  /** `id` and `revision`: absent while the member does not follow. */
-  readonly members: readonly { readonly name: string; readonly id?: string; readonly revision?: string }[];
+  /** All but `name`: absent while the member does not follow. Earlier releases report no `space`. */
+  readonly members: readonly {
+    readonly name: string;
+    readonly id?: string;
+    readonly revision?: string;
+    readonly space?: Space;
+  }[];
+  /** Why the last attempt to defragment the members has failed. */
+  readonly defragmentationFailure?: string;
   /** All members have applied it. Absent until they follow, and were compared. */
   readonly revision?: string;
   /** The copy has all writes that the source had acknowledged before. It is behind by `time` minus this. */
@@ -243,7 +253,7 @@ export interface SwitchState {
   readonly phase: 'Fencing' | 'Equal' | 'Failed' | 'TakingOver' | 'TakenOver' | 'TakingBack' | 'TakenBack';
   /** From Equal on: the last revision of the source that the copy has. A higher one in `source` was written there later. */
   readonly revision?: string;
-  /** With Failed. In other phases: why the last attempt has failed. */
+  /** With Failed. With TakenOver: why the feeder cannot keep the fence. In other phases: why the last attempt has failed. */
   readonly failure?: { readonly cause: SwitchFailure; readonly message: string };
   /** How often somebody has ended the alarm, and the feeder has raised it again. */
   readonly raisedAgain: number;

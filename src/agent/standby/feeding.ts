@@ -6,6 +6,7 @@ import { isAtLeast } from '../../etcd/versions.ts';
 import { isNeeded, type Content } from '../history/entry.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
 import { encodeRequest, Requests } from '../history/requests.ts';
+import { Defragmenter } from './defragmenter.ts';
 import type { FedCopy } from './feed-task.ts';
 import { hashAt, verdictOf, type Hash } from './hash.ts';
 import type { Members } from './members.ts';
@@ -20,6 +21,7 @@ import { pause, Turns } from './waiting.ts';
 const gatherMs = 20;
 
 const usersMs = 1_000;
+const spaceMs = 1_000;
 const compareMs = 600_000;
 
 /** A hash takes about 3 s for each GB in memory, and far longer from the disk. The source accepts no writes meanwhile. */
@@ -41,6 +43,7 @@ export class Feeding {
   completeTime: number | undefined;
   compared: { readonly revision: bigint; readonly time: number } | undefined;
   readonly #fed: Fed;
+  readonly #defragmenter: Defragmenter;
   readonly #tools: FeedTools;
   readonly #requests: Requests;
   readonly #turns = { members: new Turns(), users: new Turns(), hashes: new Turns() };
@@ -56,10 +59,15 @@ export class Feeding {
     this.#tools = tools;
     this.#requests = new Requests(fed.holdings);
     this.#users = fed.holdings;
+    this.#defragmenter = new Defragmenter(fed.members, tools.source, this.#turns.members);
   }
 
   get problem(): Problem | undefined {
     return [...this.#problems.values()][0] ?? this.#fed.reading.problem;
+  }
+
+  get defragmentationFailure(): string | undefined {
+    return this.#defragmenter.failure;
   }
 
   get revision(): bigint {
@@ -94,6 +102,10 @@ export class Feeding {
         (tookMs) => usersMs + tookMs,
       ),
       repeat(() => this.compare(), untilHash, untilHash(0)),
+      repeat(
+        () => this.#turns.hashes.take(() => this.#defragmenter.defragmentIfNeeded()),
+        () => spaceMs,
+      ),
     ]);
   }
 
@@ -159,7 +171,7 @@ export class Feeding {
       const known = await users.known(isLast);
       this.hasUsers = known !== undefined && known === this.#given;
       if (this.hasUsers) return;
-      const wanted = known ?? (await users.read());
+      const wanted = known ?? (await users.read(isLast));
       if (userChanges(this.#users, wanted).length > 0) await this.#change(wanted);
       [this.#given, this.hasUsers] = [wanted, true];
     });

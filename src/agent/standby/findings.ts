@@ -19,8 +19,8 @@ export interface Looking {
   readonly members: readonly string[];
   /** All DNS names of the Services whose clients move. Without any, each client gets a new address, and new certificates with it. */
   readonly clientNames: readonly string[];
-  /** At the client port of the source. */
-  readonly get: (path: string) => Promise<{ readonly status: number; readonly text: string }>;
+  /** At the client port of the source. Undefined where the v2 API cannot be asked. */
+  readonly get: ((path: string) => Promise<{ readonly status: number; readonly text: string }>) | undefined;
 }
 
 /** Throws if the source, or each member of the copy, does not answer. */
@@ -29,6 +29,7 @@ export const findingsOf = async (looking: Looking): Promise<readonly Finding[]> 
 
 /** Neither a watch nor a snapshot has these keys, and the fence does not stop their writes. */
 async function ofVersion2(looking: Looking): Promise<readonly Finding[]> {
+  if (looking.get === undefined) return [];
   const { status, text } = await looking.get('/v2/keys/');
   // 401: the v2 API has users of its own.
   if (status !== 401 && !(status === 200 && /"nodes":\s*\[\s*\{/.test(text))) return [];
@@ -40,7 +41,10 @@ async function ofVersion2(looking: Looking): Promise<readonly Finding[]> {
 async function ofCertificates({ urls, identity, members, clientNames }: Looking): Promise<readonly Finding[]> {
   const [old, ours] = [urls.filter(isSecure), members.filter(isSecure)];
   if (identity === undefined || [old, ours, clientNames].some(({ length }) => length === 0)) return [];
-  const [before, after] = await Promise.all([greetings(old, identity), greetings(ours, identity)]);
+  const [before, after] = await Promise.all([
+    greetings(old, identity, 'Handshake'),
+    greetings(ours, identity, 'Answer'),
+  ]);
   const has = (name: string) => (each: Greeting) =>
     each.certificate?.checkHost(name, { subject: 'never' }) !== undefined;
   // A client that works today uses a name that the source has.
@@ -80,16 +84,19 @@ interface Greeting {
   readonly isRefused: boolean;
 }
 
-/** Of those that answer. */
-async function greetings(urls: readonly string[], identity: Identity): Promise<readonly Greeting[]> {
-  const all = await Promise.allSettled(urls.map((url) => greeting(url, identity)));
+/** A client port without HTTP shows its certificate, and answers no request. */
+type Needed = 'Handshake' | 'Answer';
+
+/** Of those that answer: one member that is down is no obstacle. */
+async function greetings(urls: readonly string[], identity: Identity, needed: Needed): Promise<readonly Greeting[]> {
+  const all = await Promise.allSettled(urls.map((url) => greeting(url, identity, needed)));
   const answered = all.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
   if (answered.length === 0) throw etcdError(urls.join(), all.find((each) => each.status === 'rejected')?.reason);
   return answered;
 }
 
 /** Goes on with a server that it does not trust, to learn all at once. It sends no secret. In TLS 1.3, a refusal comes only after a request. */
-function greeting(url: string, identity: Identity): Promise<Greeting> {
+function greeting(url: string, identity: Identity, needed: Needed): Promise<Greeting> {
   const secured = {
     secureContext: contextOf(identity),
     rejectUnauthorized: false,
@@ -108,9 +115,11 @@ function greeting(url: string, identity: Identity): Promise<Greeting> {
             seen = { certificate: socket.getPeerX509Certificate(), isTrusted: socket.authorized };
         }),
       )
-      .on('error', (error) =>
-        /\balert\b/.test(error.message) ? resolve({ ...seen, isRefused: true }) : reject(error),
-      );
+      .on('error', (error) => {
+        const isRefused = /\balert\b/.test(error.message);
+        if (isRefused || (needed === 'Handshake' && seen.certificate !== undefined)) resolve({ ...seen, isRefused });
+        else reject(error);
+      });
   });
 }
 

@@ -2,13 +2,16 @@
 import { toHex } from '../../etcd/endpoint.ts';
 import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { fenceRoles } from '../../etcd/auth.ts';
+import { isAtLeast } from '../../etcd/versions.ts';
+import { wordsOf } from '../failure.ts';
 import { severalClusters } from './base.ts';
 import type { Answering, FedCopy, FeederState, Finding, SourceState } from './feed-task.ts';
 import { corruptAlarms, readFence } from './fence.ts';
 import { differencesAmong, findingsOf } from './findings.ts';
+import { Quota } from './quota.ts';
 import type { SourceLine } from './source-line.ts';
 import type { FeedTools } from './tools.ts';
-import { ofSource, type Problem } from './trouble.ts';
+import { ofSource, shown, type Problem } from './trouble.ts';
 import { pause } from './waiting.ts';
 
 /** Milliseconds. Each survey opens a connection to each address, and each comparison makes each member read all its keys. */
@@ -20,6 +23,23 @@ export interface Around {
   readonly isSwitching: () => boolean;
 }
 
+interface Findings {
+  readonly base: string;
+  readonly all: readonly Finding[];
+  readonly isV2Unchecked?: boolean;
+  readonly hasFailed?: true;
+}
+
+function withFindings(source: SourceState, found: Findings | undefined): SourceState {
+  if (found === undefined) return source;
+  const { unchecked = [] } = source;
+  return {
+    ...source,
+    findings: found.all,
+    unchecked: found.isV2Unchecked === true ? ['V2Keys', ...unchecked] : unchecked,
+  };
+}
+
 export class Lookout {
   readonly #tools: FeedTools;
   readonly #around: Around;
@@ -27,8 +47,8 @@ export class Lookout {
   #answering: readonly Answering[] | undefined;
   #clusters = 1;
   #problem: Problem | undefined;
-  #quota: { readonly line: SourceLine; readonly bytes: number | undefined } | undefined;
-  #findings: { readonly base: string; readonly all: readonly Finding[] } | undefined;
+  #quota = new Quota();
+  #findings: Findings | undefined;
   #differences: { readonly base: string; readonly until: number; readonly all: readonly Finding[] } | undefined;
   #looks = 0;
 
@@ -43,14 +63,16 @@ export class Lookout {
 
   /** `base`: of the copy. */
   state(base: string | undefined): Pick<FeederState, 'source' | 'answering'> {
-    const [source, answering, found] = [this.#source, this.#answering, this.#findings];
-    const findings = found !== undefined && found.base === base ? { findings: found.all } : {};
-    return { ...(source && { source: { ...source, ...findings } }), ...(answering && { answering }) };
+    const answering = this.#answering;
+    const found = this.#findings?.base === base ? this.#findings : undefined;
+    const source = this.#source && withFindings(this.#source, found);
+    return { ...(source && { source }), ...(answering && { answering }) };
   }
 
   /** Another source is expected from now on. */
   forget(): void {
     this.#looks += 1;
+    this.#quota = new Quota();
     [this.#problem, this.#source, this.#answering] = [undefined, undefined, undefined];
   }
 
@@ -58,8 +80,9 @@ export class Lookout {
     const { bell } = this.#tools;
     const repeat = async (look: () => Promise<void>, pauseMs: () => number): Promise<void> => {
       while (!signal.aborted) {
-        await look().catch(() => undefined);
+        await look();
         const start = performance.now();
+        // Throws only when the feeder stops.
         await bell.until(() => performance.now() - start >= pauseMs(), signal).catch(() => undefined);
       }
     };
@@ -80,9 +103,13 @@ export class Lookout {
       ),
       repeat(
         () => this.#find(),
-        () => (this.#findings?.base === this.#around.following()?.base ? pace.findings : pace.look),
+        () => (this.#hasFindings ? pace.findings : pace.look),
       ),
     ]);
+  }
+
+  get #hasFindings(): boolean {
+    return this.#findings?.base === this.#around.following()?.base && this.#findings?.hasFailed === undefined;
   }
 
   async look(): Promise<void> {
@@ -99,16 +126,15 @@ export class Lookout {
     const { source, users } = this.#tools;
     const time = new Date().toISOString();
     const origin = await source.originAt(line);
-    const { version, dbSize, errors } = await line.call().status();
+    const status = await line.call().status();
+    const { version, dbSize, errors } = status;
     const [{ members }, { isOn, fences }, { alarms }, corrupt] = await Promise.all([
       line.call().ask(Cluster.method.memberList, {}),
       users.mark(line),
       errors.length === 0 ? { alarms: [] } : readFence(line, ''),
       errors.length === 0 ? [] : corruptAlarms(line),
     ]);
-    if (this.#quota?.line !== line)
-      this.#quota = { line, bytes: (await line.metrics())('etcd_server_quota_backend_bytes') };
-    const quota = this.#quota.bytes;
+    const quota = await this.#quota.of(status, () => line.metrics());
     const isPasswordPlain = !line.address.isSecure && line.connection.visit.token !== undefined;
     return {
       ...origin,
@@ -116,6 +142,7 @@ export class Lookout {
       version,
       size: Number(dbSize),
       ...(quota === undefined || quota <= 0 ? {} : { quota }),
+      unchecked: quota === undefined ? ['Quota'] : [],
       hasAuth: isOn,
       ...(isPasswordPlain ? { isPasswordPlain } : {}),
       alarms,
@@ -134,16 +161,32 @@ export class Lookout {
   }
 
   async #find(): Promise<void> {
-    const { source, task } = this.#tools;
     const copy = this.#around.following();
     if (copy === undefined) return;
-    const { base } = copy;
-    const members = copy.members.map(({ clientURL }) => clientURL);
-    const given = { urls: task.source.urls, members, clientNames: task.clientNames ?? [] };
+    try {
+      this.#findings = await this.#findingsOf(copy);
+    } catch (error) {
+      // Behind the fence, a health check can turn the connections of this check away.
+      if (this.#around.isSwitching()) return;
+      const failed = shown({
+        why: 'CheckFailed' as const,
+        message: `The checks before a switch fail: ${wordsOf(error)}.`,
+      });
+      this.#findings = { base: copy.base, all: [failed], hasFailed: true };
+    }
+  }
+
+  async #findingsOf({ base, members }: FedCopy): Promise<Findings> {
+    const { source, task } = this.#tools;
+    const given = { urls: task.source.urls, clientNames: task.clientNames ?? [] };
     using line = await source.connect();
-    const found = await findingsOf({ ...given, identity: line.identity, get: (path) => line.get(path) });
+    const canHaveV2 = !isAtLeast((await line.call().identity()).version, '3.6.0');
+    const get = canHaveV2 && (await line.servesHTTP()) ? (path: string) => line.get(path) : undefined;
+    const clientURLs = members.map(({ clientURL }) => clientURL);
+    const found = await findingsOf({ ...given, members: clientURLs, identity: line.identity, get });
     const differences = await this.#differencesFor(base);
-    if (differences !== undefined) this.#findings = { base, all: [...found, ...differences] };
+    if (differences === undefined) throw new Error('the members of the source have compacted different revisions');
+    return { base, all: [...found, ...differences], isV2Unchecked: canHaveV2 && get === undefined };
   }
 
   async #differencesFor(base: string): Promise<readonly Finding[] | undefined> {

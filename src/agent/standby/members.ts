@@ -3,23 +3,26 @@
 import { join } from 'node:path';
 import { Call } from '../../etcd/call.ts';
 import { Connection } from '../../etcd/connection.ts';
-import type { Login } from '../../etcd/credentials.ts';
+import type { Identity, Login } from '../../etcd/credentials.ts';
 import { toHex } from '../../etcd/endpoint.ts';
-import { KV, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
+import { KV, Maintenance, type StatusResponse } from '../../etcd/gen/rpc_pb.ts';
 import { etcdError } from '../../etcd/grpc-errors.ts';
 import { Session } from '../../etcd/login.ts';
+import { readingMs } from '../../etcd/snapshot.ts';
 import { answerMs } from '../history/follow/line.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
 import { readIdentity } from '../identity.ts';
 import { Feeder } from '../replay/feeder.ts';
 import { finishTakeover } from '../replay/takeover.ts';
 import { memberFolder } from '../task.ts';
-import { addressOf } from './address.ts';
+import { addressOf, pageAt, type Address } from './address.ts';
 import { feederFolders, type CopyState, type FedCopy } from './feed-task.ts';
 import { hashAt, type Hash } from './hash.ts';
+import { metricsIn, Quota } from './quota.ts';
 import { saveSnapshot } from './snapshot-file.ts';
 import { loginMs, wideWindow } from './source-line.ts';
 import { sourceLogins } from './source-secrets.ts';
+import type { Space } from '../../etcd/copy-space.ts';
 import type { FeedTools } from './tools.ts';
 import { Halt, ofMembers, Trouble, type Problem } from './trouble.ts';
 import { pause } from './waiting.ts';
@@ -29,6 +32,7 @@ type Named = FedCopy['members'][number];
 interface Member extends Named {
   connection?: Connection | undefined;
   status?: StatusResponse;
+  readonly quota: Quota;
   problem?: Problem | undefined;
 }
 
@@ -36,6 +40,13 @@ interface Link {
   readonly connection: Connection;
   call(milliseconds?: number): Call;
 }
+
+const defragmentMs = 120_000;
+
+const spaceOf = ({ dbSize, dbSizeInUse }: StatusResponse): Space => ({
+  dbSize: Number(dbSize),
+  dbSizeInUse: Number(dbSizeInUse),
+});
 
 export class Members implements Disposable {
   /** All members have applied it. Undefined until they follow. */
@@ -53,7 +64,7 @@ export class Members implements Disposable {
     this.#tools = tools;
     this.#feeder = feeder;
     this.#signal = signal;
-    this.#all = copy.members.map((member) => ({ ...member }));
+    this.#all = copy.members.map((member) => ({ ...member, quota: new Quota() }));
   }
 
   /** Opens the ports of the votes. */
@@ -81,10 +92,10 @@ export class Members implements Disposable {
 
   get state(): Pick<CopyState, 'clusterID' | 'members'> {
     const silent = this.#feeder.silent.map(({ peerURL }) => peerURL);
-    const members = this.#all.map(({ name, peerURL, status: { header } = {}, problem }) =>
-      header === undefined || problem !== undefined || silent.includes(peerURL)
+    const members = this.#all.map(({ name, peerURL, status, problem }) =>
+      status?.header === undefined || problem !== undefined || silent.includes(peerURL)
         ? { name }
-        : { name, id: toHex(header.memberId), revision: String(header.revision) },
+        : { name, id: toHex(status.header.memberId), revision: String(status.header.revision), space: spaceOf(status) },
     );
     const [id] = this.#all.flatMap(({ status }) => status?.header?.clusterId ?? []);
     return { members, ...(id === undefined ? {} : { clusterID: toHex(id) }) };
@@ -129,6 +140,29 @@ export class Members implements Disposable {
     });
   }
 
+  /** As of the last `apply`. Without members that have no quota. */
+  async spaces(): Promise<readonly { readonly name: string; readonly space: Space; readonly quota: number }[]> {
+    const ofMember = async (member: Member) => {
+      const { name, status } = member;
+      if (status === undefined) return [];
+      const quota = await member.quota.of(status, () => this.#metrics(member));
+      if (quota === undefined) throw new Error(`the metrics of ${name} have no quota`);
+      return quota > 0 ? [{ name, space: spaceOf(status), quota }] : [];
+    };
+    return (await Promise.all(this.#all.map(ofMember))).flat();
+  }
+
+  async defragment(names: readonly string[]): Promise<void> {
+    // A feeder that was replaced must not stall members that have taken over.
+    await this.#feeder.confirmLead();
+    const defragment = (member: Member) => {
+      const deadlineMs = defragmentMs + 2 * readingMs(Number(member.status?.dbSize ?? 0n));
+      return this.#ask(member, (link) => link.call(deadlineMs).ask(Maintenance.method.defragment, {}));
+    };
+    await Promise.all(this.#all.filter(({ name }) => names.includes(name)).map(defragment));
+    await this.apply([]);
+  }
+
   takeOver(): Promise<void> {
     return this.#feeder.takeOver();
   }
@@ -167,13 +201,25 @@ export class Members implements Disposable {
     }
   }
 
+  #addressOf({ clientURL }: Member): Address {
+    const address = addressOf(clientURL);
+    return { ...address, serverName: this.#copy.serverName ?? address.serverName };
+  }
+
+  async #identityFor({ isSecure }: Address): Promise<Identity | undefined> {
+    return isSecure ? readIdentity(join(this.#tools.root, memberFolder)) : undefined;
+  }
+
+  async #metrics(member: Member) {
+    const at = this.#addressOf(member);
+    return metricsIn((await pageAt(at, '/metrics', await this.#identityFor(at))).text);
+  }
+
   /** Throws a `Problem`. */
   async #ask<T>(member: Member, calls: (link: Link) => Promise<T>): Promise<T> {
-    const address = addressOf(member.clientURL);
-    const at = { ...address, serverName: this.#copy.serverName ?? address.serverName };
+    const at = this.#addressOf(member);
     try {
-      const identity =
-        at.isSecure && !member.connection ? await readIdentity(join(this.#tools.root, memberFolder)) : undefined;
+      const identity = member.connection === undefined ? await this.#identityFor(at) : undefined;
       const shared = { session: this.#session, logins: at.isSecure ? () => this.#logins() : undefined };
       const connection = (member.connection ??= new Connection(at, identity, wideWindow, shared));
       const call = (milliseconds = answerMs) => new Call(at, connection, Date.now() + milliseconds);

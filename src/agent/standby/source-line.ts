@@ -10,6 +10,7 @@ import { Watch, WatchRequestSchema, WatchResponseSchema } from '../../etcd/gen/s
 import type { WatchRequest, WatchResponse } from '../../etcd/gen/stream_pb.ts';
 import { answerMs, Line } from '../history/follow/line.ts';
 import { pageAt, type Address, type Page } from './address.ts';
+import { metricsIn } from './quota.ts';
 
 /** The default of 64 KiB makes the member wait for us. */
 export const wideWindow = { 'grpc-node.flow_control_window': 1024 * 1024 };
@@ -41,6 +42,13 @@ export class SourceLine extends Line {
     }
   }
 
+  /** Whether the same cluster still answers here. A proxy for gRPC keeps the connection open without it. */
+  async answers(): Promise<boolean> {
+    // No answer is the result, whatever its cause.
+    const header = await headerAt(this.connection).catch(() => undefined);
+    return header?.clusterId === this.clusterID;
+  }
+
   /** Does nothing without a password, or if authentication is off. */
   async logIn(): Promise<void> {
     const door = this.connection.door({ ...this.address, clusterID: this.clusterID }, () => Date.now() + loginMs);
@@ -51,16 +59,24 @@ export class SourceLine extends Line {
     return pageAt(this.address, path, this.identity);
   }
 
+  /** False for a client port that speaks only gRPC, as with `--listen-client-http-urls`. Throws if the source does not answer. */
+  async servesHTTP(): Promise<boolean> {
+    try {
+      await this.get('/version');
+      return true;
+    } catch (error) {
+      if (!/^(?:HPE_|ECONNRESET|EPIPE|ERR_SSL_.*NO_APPLICATION_PROTOCOL)/.test(String(Object(error).code))) throw error;
+      // A member that ends resets connections too.
+      await this.call().catchUp();
+      return false;
+    }
+  }
+
   /** A number in the metrics, by its name. Behind a Service, they can be those of another member. Undefined where there are none. */
   async metrics(): Promise<(name: string) => number | undefined> {
-    const page = await this.get('/metrics').then(
-      ({ text }) => text,
-      () => '',
-    );
-    return (name) => {
-      const value = new RegExp(`^${name} (\\S+)$`, 'm').exec(page)?.[1];
-      return value === undefined ? undefined : Number(value);
-    };
+    // A source does not have to serve them. The state then says that the quota is unchecked, and users are read from snapshots.
+    const page = await this.get('/metrics').catch(() => undefined);
+    return metricsIn(page?.text ?? '');
   }
 }
 

@@ -72,11 +72,16 @@ export class SourceUsers {
     return isSame && mark.isOn === hasAuth(holdings) ? users : undefined;
   }
 
-  async read(): Promise<Users> {
-    try {
-      using line = await this.#source.connect();
+  /** `isLast`: behind the fence, where a health check can turn new connections away. */
+  async read(isLast: boolean): Promise<Users> {
+    const readAt = async (line: SourceLine) => {
       await using file = await saveSnapshot(line, { folder: this.#folder, revision: await line.call().catchUp() });
       return this.learn(file.holdings);
+    };
+    if (isLast) return this.#source.use(readAt);
+    try {
+      using line = await this.#source.connect();
+      return await readAt(line);
     } catch (error) {
       throw ofSource(error);
     }

@@ -197,7 +197,14 @@ export class Switch {
   /** For as long as the source answers. Its operator or a person can end the alarm. */
   async #guard(): Promise<void> {
     const { stopping } = this.#tools;
-    for (; !stopping.aborted; await pause(guardMs, stopping)) await this.#keep(stopping).catch(() => undefined);
+    for (; !stopping.aborted; await pause(guardMs, stopping)) {
+      try {
+        await this.#keep(stopping);
+        this.#failure = undefined;
+      } catch (error) {
+        this.#failure = shown(failureOf(error));
+      }
+    }
   }
 
   async #takeBack(signal: AbortSignal): Promise<void> {

@@ -1,9 +1,11 @@
 // The condition ReadyToSwitch has all that a switch lacks, and what is left to the user afterwards.
 import { expect, test } from '@jest/globals';
 import type { CopyState } from '../../../src/agent/standby/feed-task.ts';
+import { quotaOf } from '../../../src/controllers/cluster/desired/arguments.ts';
 import { obstaclesOf, tasksAfterwards } from '../../../src/controllers/cluster/gates/ready-to-switch.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
+import { bytes } from '../../../src/values/quantity.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { withoutUndefined } from '../../../src/values/without-undefined.ts';
 import { now, observed, pod, unchecked, withSpec, type Modifier } from '../../support/observed.ts';
@@ -32,6 +34,15 @@ const conditionOf = (o: Observed) => statusIn(o).conditions?.find(({ type }) => 
 const ofService = feederSays(({ answering = [] }) => ({
   answering: [...answering, { address: '10.96.0.7', url: 'http://old:2379', memberID: 'old-0' }],
 }));
+
+const quota = quotaOf(readyCopy().cluster.spec) ?? 0;
+
+/** The files of the members, and what is in use, as parts of the quota. */
+const filled = (file: number, used: number): Modifier =>
+  copyIs((copy) => {
+    const space = { dbSize: Math.floor(file * quota), dbSizeInUse: Math.floor(used * quota) };
+    return { ...copy, members: copy.members.map((each) => ({ ...each, space })) };
+  });
 
 /** The feeder logs in with the Secret `old`. */
 const rootIn = (name: string, username = 'root'): readonly Modifier[] => [
@@ -78,6 +89,24 @@ test.each<[string, readonly string[], ...Modifier[]]>([
   ['clients with https', ['SchemeDiffers'], following(['old'], 'https://old:2379')],
   ['clients with http', ['SchemeDiffers'], eachMember(pod({ tls: { peer: 'Off', client: 'Require', trust: '' } }))],
   ['a larger quota', ['QuotaTooSmall'], sourceIs({ quota: 8 * 1024 ** 3 })],
+  ['a full copy of a source that was defragmented', ['Defragmenting'], filled(1, 1)],
+  ['a copy with free pages near its quota', ['Defragmenting'], filled(0.92, 0.3), sourceIs({ size: quota })],
+  [
+    'a defragmentation that fails',
+    ['CopyFull'],
+    filled(1, 0.3),
+    copyIs((copy) => ({ ...copy, defragmentationFailure: 'no space left on device' })),
+  ],
+  ['data that fills the quota', ['CopyFull'], filled(0.99, 0.99), sourceIs({ size: quota })],
+  ['data that leaves some room', [], filled(0.92, 0.92), sourceIs({ size: quota })],
+  ['a source without HTTP', [], sourceIs({ unchecked: ['V2Keys', 'Quota'] })],
+  ['a source that answers only behind one address', [], following([]), oldAre(() => ({ services: [], pods: [] }))],
+  [
+    'a check that fails',
+    ['CheckFailed'],
+    sourceIs({ findings: [{ cause: 'CheckFailed', message: 'The checks before a switch fail: no answer.' }] }),
+  ],
+  ['checks that have no result yet', ['CheckingSource'], feederSays(() => ({ answering: [] }))],
   [
     'users that the spec would turn off',
     ['AuthDiffers'],
@@ -123,6 +152,11 @@ test.each<[string, readonly string[], ...Modifier[]]>([
     reason: reasons[0] ?? 'Ready',
   });
   expect(conditionOf(o)?.message).toMatchSnapshot();
+});
+
+test('the status has the size of each database of a copy', () => {
+  const sizes = { dbSize: bytes(quota), dbSizeInUse: bytes(quota / 2) };
+  expect(statusIn(readyCopy(filled(1, 0.5))).members).toMatchObject([sizes, sizes, sizes]);
 });
 
 test('only a copy has the condition, and it is False during a switch', () => {

@@ -1,6 +1,5 @@
 // All that a copy lacks for a switch, each with what to do. The condition ReadyToSwitch has the whole list, and a switch begins only without one.
 import type { FeederState, SourceState } from '../../../agent/standby/feed-task.ts';
-import { volumeForQuota } from '../../../etcd/arguments.ts';
 import { fenceRoles } from '../../../etcd/auth.ts';
 import { exactBytes } from '../../../values/quantity.ts';
 import { listedShortly, withFullStop } from '../../../values/sentence.ts';
@@ -15,6 +14,7 @@ import { isBeingDeleted, isPaused, specProblems } from '../assess/wanted.ts';
 import { quotaOf } from '../desired/arguments.ts';
 import { wantedTLS } from '../desired/tls.ts';
 import type { Observed } from '../observed/observed.ts';
+import { copySpace } from './copy-space.ts';
 import {
   howToStop,
   leftBehind,
@@ -25,6 +25,7 @@ import {
   unpausedSource,
   type Obstacle,
 } from './old-objects.ts';
+import { howToRaiseQuota } from './source.ts';
 
 /** What the user must change comes first, and what ends by itself last. */
 export function obstaclesOf(o: Observed): readonly Obstacle[] {
@@ -41,6 +42,7 @@ export function obstaclesOf(o: Observed): readonly Obstacle[] {
     ...strangers(o),
     ...unpausedSource(o),
     ...ownedPods(o),
+    ...copySpace(o),
     ...progress(o, state),
   ];
 }
@@ -84,7 +86,11 @@ function schemes(o: Observed): readonly Obstacle[] {
 }
 
 const findings = ({ findings: all = [] }: SourceState): readonly Obstacle[] =>
-  all.map(({ cause, message }) => ({ reason: cause, message, action: '' }));
+  all.map(({ cause, message }) => ({
+    reason: cause,
+    message,
+    action: cause === 'CheckFailed' ? 'The feeder retries.' : '',
+  }));
 
 function alarms(o: Observed, { alarms: raised, fencedFor }: SourceState): readonly Obstacle[] {
   const others = fencedFor.filter((id) => id !== latchedClusterID(o));
@@ -115,7 +121,7 @@ function quota({ cluster: { spec } }: Observed, { quota: needed = 0 }: SourceSta
     (quotaOf(spec) ?? Infinity) < needed,
     'QuotaTooSmall',
     `The source has a quota of ${exactBytes(needed)}, and this cluster would stop writes earlier.`,
-    `Set spec.etcd.backendQuota to ${exactBytes(needed)}, and spec.storage.size to at least ${String(Math.ceil(volumeForQuota(needed) / 1024 ** 3))}Gi.`,
+    howToRaiseQuota(needed),
   );
 }
 
@@ -173,7 +179,7 @@ const mostBehindMs = 3_000;
 function progress(o: Observed, state: FeederState | undefined): readonly Obstacle[] {
   const wait = 'Wait: status.plan says what the operator does.';
   const { compared, hasUsers } = copyState(o) ?? {};
-  if (o.standby?.phase !== 'Following' || !followAll(o) || !isSourceSeen(state))
+  if (o.standby?.phase !== 'Following' || !followAll(o))
     return when(true, 'NotFollowing', 'The members do not follow the source yet.', wait);
   return [
     ...when(
@@ -182,7 +188,13 @@ function progress(o: Observed, state: FeederState | undefined): readonly Obstacl
       'The members are more than 3 s behind the source.',
       'Wait. If status.standby.behind grows, give them more CPU or faster disks.',
     ),
-    ...when(compared === undefined, 'NotCompared', 'The data was not compared with that of the source yet.', 'Wait.'),
+    ...when(!isSourceSeen(state), 'CheckingSource', 'The feeder has not finished its checks of the source.', 'Wait.'),
+    ...when(
+      compared === undefined,
+      'NotCompared',
+      'The data was not compared with that of the source yet.',
+      'Wait. If this stays, let the source compact less often.',
+    ),
     ...when(hasUsers !== true, 'UsersDiffer', 'The members lack the last changes of users and roles.', 'Wait.'),
     ...unreadyMembers(o),
     ...when(!hasSpec(o), 'MembersOutdated', 'The members do not have the current spec yet.', wait),
@@ -213,6 +225,22 @@ export function unreadyMembers(o: Observed): readonly Obstacle[] {
   );
 }
 
+const uncheckedNotes = {
+  V2Keys:
+    'Keys of the v2 API were not checked: the client port of the source serves no HTTP. If the source runs with --enable-v2, make sure that it has none.',
+  Quota:
+    'The quota of the source was not checked: its client port serves no metrics. Make sure that spec.etcd.backendQuota is at least as large.',
+} as const;
+
+/** No obstacle: the feeder keeps its connection, and an address does not tell whether a health check is behind it. */
+function sharedAddress(o: Observed): readonly string[] {
+  const [url, ...others] = new Set((o.standby?.state?.answering ?? []).map((each) => each.url));
+  if (url === undefined || others.length > 0 || answeringPods(o).length > 0) return [];
+  return [
+    `The feeder reaches the source only at ${url}. If it checks /health, a feeder that restarts behind the fence cannot connect. Add the URLs of the members to spec.standby.endpoints.urls.`,
+  ];
+}
+
 /** What stops no switch, and is left to the user. */
 export function tasksAfterwards(o: Observed): readonly string[] {
   const kept = answeringPods(o).filter(({ hasPVC }) => !hasPVC);
@@ -229,6 +257,8 @@ export function tasksAfterwards(o: Observed): readonly string[] {
           `The operator cannot stop the source at ${listedShortly(elsewhere.toSorted())}. Stop it right after the takeover.`,
         ]),
     ...uncheckedPassword(o),
+    ...(o.standby?.state?.source?.unchecked ?? []).map((what) => uncheckedNotes[what]),
+    ...sharedAddress(o),
     ...leftBehind(o),
     ...(movesClients(o)
       ? []

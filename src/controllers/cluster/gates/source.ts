@@ -2,9 +2,10 @@
 // Danger avoided: the source was replaced or went back in time, and the copy, which is possibly the last one of the data, follows it there.
 import type { AskPerson, FeedTrouble, SourceState } from '../../../agent/standby/feed-task.ts';
 import { labels } from '../../../crd/labels.ts';
+import { volumeForQuota } from '../../../etcd/arguments.ts';
 import { minorOf, minors } from '../../../etcd/versions.ts';
 import { olderFirst } from '../../../etcd/upgrade-path.ts';
-import { bytes } from '../../../values/quantity.ts';
+import { bytes, exactBytes } from '../../../values/quantity.ts';
 import { withFullStop } from '../../../values/sentence.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { clusterName } from '../assess/identity.ts';
@@ -128,6 +129,9 @@ function unfit(o: Observed, { version, size, hasAuth }: SourceState): Held | und
   const why = `the database of the source has ${bytes(size)}, and the quota of the members is ${bytes(quota)}`;
   return cannotBegin(why, 'Raise spec.storage.size or spec.etcd.backendQuota, or defragment the source.');
 }
+
+export const howToRaiseQuota = (quota: number): string =>
+  `Set spec.etcd.backendQuota to ${exactBytes(quota)}, and spec.storage.size to at least ${String(Math.ceil(volumeForQuota(quota) / 1024 ** 3))}Gi.`;
 
 function newerVersion(version: string): string {
   const minor = minorOf(version);

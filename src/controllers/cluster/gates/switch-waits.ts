@@ -32,7 +32,7 @@ export const waitForFence = wait(
 function whyNotYet({ standby }: Observed): string {
   const state = standby?.state;
   if (state === undefined) return 'The operator waits for an answer of the feeder.';
-  return (state.switch?.failure ?? state.trouble)?.message ?? 'The feeder works on it.';
+  return (state.switch?.failure ?? state.trouble ?? state.halt)?.message ?? 'The feeder works on it.';
 }
 
 /** After this time, an outage is worth the work of a person. */
@@ -94,11 +94,11 @@ function whyNotSilent(o: Observed, note: SwitchStatus): Held {
   const noted = notedPods(o, note);
   const pods = [...new Set([...noted, ...answeringPods(o)])];
   const left = pods.filter((pod) => !pod.deleting && !(noted.includes(pod) && canBeDeleted(o, pod)));
-  if (left.length > 0) return stillAnswers(podNames(left), `Stop the old members now: ${howToStop(o, left)}.`);
+  if (left.length > 0) return stillAnswers(o, podNames(left), `Stop the old members now: ${howToStop(o, left)}.`);
   const isEnding = (note.pods ?? []).length > 0 && o.now - milliseconds(note.takeoverTime ?? '') < endsWithinMs;
   const addresses = [...answeringElsewhere(o), ...answeringPods(o).map(({ name }) => name)].toSorted();
   if (isEnding || addresses.length === 0) return waiting;
-  return stillAnswers(listedShortly(addresses), howToStopRest(o));
+  return stillAnswers(o, listedShortly(addresses), howToStopRest(o));
 }
 
 /** The annotation comes first: without members, nothing else tells an EtcdCluster and its history of the takeover. */
@@ -115,9 +115,12 @@ function howToStopRest(o: Observed): string {
     : `First run \`kubectl -n ${namespace} annotate --overwrite ${etcdClusters.plural}.${group}/${name} ${annotations.replacedBy}=${noteForSource(o)}\`.`;
 }
 
-const stillAnswers = (where: string, action: string): Held =>
-  stalled(
+function stillAnswers({ standby }: Observed, where: string, action: string): Held {
+  const failure = standby?.state?.switch?.failure;
+  const unguarded = failure && { next: `The feeder cannot check the fence. ${failure.message}` };
+  return stalled(
     'SourceStillAnswers',
     `This cluster has taken over, but the source still serves old data and renews leases: ${where}.`,
-    { action, lacks },
+    { ...unguarded, action, lacks },
   );
+}

@@ -1,4 +1,5 @@
 // `status.members`. Pure.
+import type { Space } from '../../../etcd/copy-space.ts';
 import type { MemberRole, MemberStatus } from '../../../crd/etcdcluster.ts';
 import { bytes } from '../../../values/quantity.ts';
 import { rfc3339 } from '../../../values/time.ts';
@@ -24,7 +25,7 @@ function memberStatus(o: Observed, m: Member): MemberStatus {
   const state = { ...stateOf(o, m), ...versionOf(m, before) };
   return withoutUndefined<MemberStatus>({
     ...state,
-    ...sizesOf(o, m, before),
+    ...sizesOf(o, answerOf(m), before),
     id: m.listed?.id ?? m.latch.memberID,
     defragmentedTime: m.latch.defragmented,
     node: m.pod?.node,
@@ -62,12 +63,11 @@ const versionOf = (m: Member, before: MemberStatus | undefined) => ({
   version: answerOf(m)?.version ?? before?.version,
 });
 
-function sizesOf(o: Observed, m: Member, before: MemberStatus | undefined) {
-  const answer = answerOf(m);
-  if (answer === undefined) return {};
+export function sizesOf(o: Observed, space: Space | undefined, before: MemberStatus | undefined) {
+  if (space === undefined) return {};
   return {
-    dbSize: steadySize(o, before?.dbSize, bytes(answer.dbSize)),
-    dbSizeInUse: steadySize(o, before?.dbSizeInUse, bytes(answer.dbSizeInUse)),
+    dbSize: steadySize(o, before?.dbSize, bytes(space.dbSize)),
+    dbSizeInUse: steadySize(o, before?.dbSizeInUse, bytes(space.dbSizeInUse)),
   };
 }
 

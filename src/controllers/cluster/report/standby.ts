@@ -28,6 +28,7 @@ import type { Observed } from '../observed/observed.ts';
 import type { StandbyFacts } from '../observed/standby.ts';
 import type { Plan } from '../plan.ts';
 import type { Step } from '../steps/step.ts';
+import { sizesOf } from './members.ts';
 import type { Failure } from './plan.ts';
 
 const stepsOf = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
@@ -145,11 +146,14 @@ function memberStatus(o: Observed, m: Member): MemberStatus {
     ...(hasStarted(m) ? { role: 'voter', version: m.latch.version } : { role: 'joining' }),
     healthy,
     message,
+    ...sizesOf(o, spaceOf(o, m), before),
     node: m.pod?.node,
     volume: m.claim?.volumeName,
     sinceTime: isSame ? before.sinceTime : rfc3339(o.now),
   });
 }
+
+const spaceOf = (o: Observed, m: Member) => copyState(o)?.members.find(({ name }) => name === m.name)?.space;
 
 const statusBefore = ({ cluster }: Observed, m: Member): MemberStatus | undefined =>
   cluster.status?.members?.find(({ name }) => name === m.name);

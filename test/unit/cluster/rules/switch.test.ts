@@ -118,6 +118,14 @@ describe('the takeover', () => {
       given: readyCopy(takingOver({ phase: 'TakingOver' })),
       says: waits('TakingOver'),
     },
+    'a feeder that has given up says why': {
+      given: readyCopy(
+        takingOver({ phase: 'TakingOver' }),
+        feederSays(() => ({ halt: { cause: 'CopyDiffers', message: 'A member lacks entries.' } })),
+      ),
+      says: waits('TakingOver'),
+      mentions: ['A member lacks entries.'],
+    },
     'gates that a crash has left closed': {
       given: readyCopy(takingOver({ phase: 'TakenOver' })),
       says: acts('TakingOver', ...forAll('SetInQuorum')),
@@ -182,6 +190,7 @@ describe('a fence that arrives after the take-back', () => {
 
 describe('until the source is silent', () => {
   const says = { kind: 'stalled', reason: 'SourceStillAnswers', holds } as const;
+  const failure = { cause: 'SourceFailed', message: 'The source refuses the password.' } as const;
   const outside = [takenOver({ pods: [] }), moved, oldAre(() => ({ pods: [] }))];
   table(switching, {
     'the old Pods end': {
@@ -207,6 +216,14 @@ describe('until the source is silent', () => {
       ],
     },
     'a source outside of Kubernetes': { given: readyCopy(...outside), says, mentions: ['10.9.0.0 and 10.9.0.1'] },
+    'a fence that the feeder cannot keep': {
+      given: readyCopy(
+        ...outside,
+        feederSays((state) => (state.switch ? { switch: { ...state.switch, failure } } : {})),
+      ),
+      says,
+      mentions: [failure.message],
+    },
     'one of our clusters in another namespace first gets the annotation': {
       given: readyCopy(ofOurs({ namespace: 'other' }), ...outside),
       says,

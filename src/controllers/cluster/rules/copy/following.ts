@@ -6,6 +6,7 @@ import { differs } from '../../assess/outdated.ts';
 import { copyMembers, copyState, delayOf, fedCopy, followAll, follows, isToFollow } from '../../assess/standby.ts';
 import { whoIsNot } from '../../assess/troubles.ts';
 import { specProblems } from '../../assess/wanted.ts';
+import { copySpace } from '../../gates/copy-space.ts';
 import { actIfAny, wait, type Rule, type Verdict } from '../../gates/rule.ts';
 import { feedTrouble, interrupted, otherSource } from '../../gates/source.ts';
 import type { Member } from '../../observed/member.ts';
@@ -78,7 +79,13 @@ const mostDelayMs = 10_000;
 function whyBehind(o: Observed): Verdict | undefined {
   // The rule `feeder` says why.
   if (o.standby?.state === undefined) return undefined;
-  return otherSource(o) ?? waitForMembers(o) ?? feedTrouble(o) ?? catchingUp(o);
+  return otherSource(o) ?? waitForMembers(o) ?? feedTrouble(o) ?? makingRoom(o) ?? catchingUp(o);
+}
+
+/** The members get no writes while they defragment, which is no lack of CPU. */
+function makingRoom(o: Observed): Verdict | undefined {
+  const obstacle = copySpace(o).find(({ reason }) => reason === 'Defragmenting');
+  return obstacle && wait('Defragmenting', obstacle.message);
 }
 
 function waitForMembers(o: Observed): Verdict | undefined {
