@@ -45,6 +45,7 @@ function hashIn(answer: string): number | undefined {
   try {
     return Object(JSON.parse(answer)).hash;
   } catch {
+    // The caller puts the text of the answer into its failure.
     return undefined;
   }
 }

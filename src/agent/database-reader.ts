@@ -153,6 +153,7 @@ function factsIn(list: Buffer): { readonly facts: BucketFacts; readonly keyRoot:
     const keyRoot = buckets.find(([name]) => name === keyBucket)?.[1].readBigInt64LE(0) ?? 0n;
     return { keyRoot, facts: mergeFacts(buckets.map(([name, value]) => bucketFacts(name, value))) };
   } catch {
+    // Bytes that cannot be parsed are no such list.
     return undefined;
   }
 }

@@ -1,9 +1,10 @@
 // Decrypts a stream in the format of age. No error has the words of the package: its words about a bad identity contain the identity.
-import { readdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Decrypter } from 'age-encryption';
 import { StoreError } from '../errors.ts';
 import { Failure } from './failure.ts';
+import { namesIn } from './restored-volume.ts';
 
 /** `folder` has the keys of a Secret as files, with one identity a line. */
 export async function decrypt(source: AsyncIterable<Uint8Array>, folder: string): Promise<AsyncIterable<Uint8Array>> {
@@ -18,7 +19,7 @@ export async function decrypt(source: AsyncIterable<Uint8Array>, folder: string)
 }
 
 async function identitiesIn(folder: string): Promise<readonly string[]> {
-  const names = await readdir(folder).catch(() => []);
+  const names = await namesIn(folder);
   // Kubernetes mounts a Secret with hidden entries beside its keys.
   const keys = names.filter((name) => !name.startsWith('.'));
   const texts = await Promise.all(keys.map((name) => readFile(join(folder, name), 'utf8')));

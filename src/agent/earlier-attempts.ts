@@ -20,6 +20,7 @@ interface Earlier {
 
 export async function afterEarlierAttempts(task: SnapshotTask, store: Store): Promise<Earlier> {
   const { own } = namesOf(task);
+  // A snapshot needs no right to list, and an outage of the store fails the upload.
   const listed = await store.list(own).catch(storeError);
   const objects = listed instanceof StoreError ? [] : listed;
   const names = objects.map(({ name }) => name);
@@ -31,6 +32,7 @@ export async function afterEarlierAttempts(task: SnapshotTask, store: Store): Pr
       return { finished: { manifest, manifestName } };
   }
   const kept = unread ?? (await removeObjects(store, names).catch(storeError));
+  // An unfinished upload is in no snapshot. The deletion of this snapshot tries again, and warns.
   await store.clean(own).catch(storeError);
   return kept === undefined ? {} : { warning: `Data of an earlier attempt stays in the store: ${wordsOf(kept)}.` };
 }

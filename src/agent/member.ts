@@ -48,6 +48,7 @@ async function firstStatus({ etcd, connectMs }: MemberTools, at: Endpoint): Prom
     try {
       return await etcd.status(at);
     } catch (error) {
+      // The network of a new Pod needs a moment. The last error is thrown.
       const waits = error instanceof EtcdError && notConnected.includes(error.code) && performance.now() < end;
       if (!waits) throw error;
       await delay(250);

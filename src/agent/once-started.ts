@@ -1,7 +1,7 @@
 // Waits for an etcd that starts in the same Pod.
 import { setTimeout as delay } from 'node:timers/promises';
 import { readingMs } from '../etcd/snapshot.ts';
-import { Failure } from './failure.ts';
+import { Failure, wordsOf } from './failure.ts';
 
 export interface Patience {
   /** Aborted when the Pod must end. */
@@ -24,10 +24,11 @@ export async function onceStarted<T>(
     } catch (error) {
       stopping.throwIfAborted();
       if (performance.now() < end) await delay(pauseMs, undefined, { signal: stopping });
-      else throw new Failure('SnapshotInterrupted', notStarted(ms), { cause: error });
+      else throw new Failure('SnapshotInterrupted', notStarted(ms, error), { cause: error });
     }
   }
 }
 
 const pauseMs = 500;
-const notStarted = (ms: number): string => `Etcd did not start with the restored data within ${ms / 1000} s.`;
+const notStarted = (ms: number, error: unknown): string =>
+  `Etcd did not start with the restored data within ${ms / 1000} s: ${wordsOf(error)}.`;

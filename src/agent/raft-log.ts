@@ -174,6 +174,7 @@ function recordIn(bytes: Buffer): LogRecord {
     const { 1: type = 0n, 2: checksum = 0n, 3: data } = fieldsIn(bytes);
     return { type: Number(type), checksum: Number(checksum), data: data instanceof Uint8Array ? data : nothing };
   } catch {
+    // No checksum matches this one, so the caller treats the record as damaged.
     return { type: 0, checksum: -1, data: nothing };
   }
 }

@@ -90,6 +90,7 @@ async function missingAt(way: Way, { answered }: Timings, keyOf: KeyOf, { stoppi
   const missing: number[] = [];
   let first = 0;
   for (let end = performance.now() + patienceMs; performance.now() < end; await delay(250, undefined, { signal })) {
+    // Retried until the patience ends. If no member answers, the verdict says so.
     await calling(way, answerMs, async (call) => {
       for (; first < answered.length; first += keysAtOnce) {
         const page = { key: keyOf(first), rangeEnd: keyOf(first + keysAtOnce), keysOnly: true };
@@ -104,7 +105,7 @@ async function missingAt(way: Way, { answered }: Timings, keyOf: KeyOf, { stoppi
   return missing.length === 0 ? undefined : missing;
 }
 
-/** At the client port: a NetworkPolicy that lets clients in does not have to open another one. Empty without an answer. */
+/** At the client port: a NetworkPolicy that lets clients in does not have to open another one. Empty without an answer: only figures are missing then. */
 const metricsOf = ({ at, identity }: Way): Promise<string> =>
   fetchPage({ at, port: clientPort, path: '/metrics', identity }, 3_000).catch(() => '');
 

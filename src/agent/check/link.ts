@@ -99,6 +99,7 @@ export class Link implements Disposable {
     const session = dial(this.#way);
     this.#sessions.add(session);
     const { promise, resolve: leave } = Promise.withResolvers<void>();
+    // The link connects again, and the writes in between count as unanswered.
     session.on('error', () => leave()).on('goaway', () => leave());
     session.on('close', () => (this.#sessions.delete(session), leave()));
     await once(session, 'connect', { signal: AbortSignal.timeout(3_000) }).catch((error: unknown) => {
@@ -124,6 +125,7 @@ function dial({ at: { host, serverName: servername }, identity }: Way): ClientHt
 function begin(session: ClientHttp2Session, method: string, token?: string): ClientHttp2Stream | undefined {
   if (session.closed || session.destroyed) return undefined;
   const headers = { ':method': 'POST', ':path': `/etcdserverpb.${method}`, 'content-type': 'application/grpc' };
+  // The stream closes after an error, and its write then counts as unanswered.
   return session
     .request({ ...headers, te: 'trailers', ...(token === undefined ? {} : { token }) })
     .on('error', () => undefined);

@@ -117,6 +117,7 @@ export class Feeder implements Disposable {
       await handOver(followers, last);
       followers.end(takenOver());
     }).catch((error: unknown) => {
+      // The members have taken over, which is the aim of this call.
       if (!(error instanceof LeadError && error.why === 'TakenOver')) throw error;
     });
   }
@@ -141,6 +142,7 @@ export class Feeder implements Disposable {
     if (kind === 'Change' || (kind === 'Question' && this.#answering === 0)) return;
     if (this.#proposed.length >= mostProposed.entries || data.length > mostProposed.bytesOfOne) return;
     if (this.#proposed.push({ type, data }) > 1 || this.#end === undefined) return;
+    // `#inTurn` puts the error into `ended`, which each further call throws.
     this.#inTurn(() => this.#commit(this.#proposed.splice(0))).catch(() => undefined);
   }
 

@@ -66,6 +66,7 @@ export class PeerPort implements Disposable {
     for (const { protocol, hostname, port } of this.#settings.ownURLs.map((url) => new URL(url))) {
       const server = protocol === 'https:' ? await this.#secureServer() : http.createServer();
       this.#servers.push(server);
+      // The member repeats its message. One that never gets through is reported as silent.
       server.on('request', (question, answer) => void this.#receive(question, answer).catch(() => answer.destroy()));
       const host = this.#settings.listenHost ?? hostname.replace(/^\[(.*)\]$/, '$1');
       await once(server.listen(Number(port), host), 'listening');

@@ -33,8 +33,11 @@ export async function addressesOf(url: string): Promise<readonly Address[]> {
   try {
     const named = addressOf(url);
     return (await lookup(named.host, { all: true })).map(({ address }) => ({ ...named, host: address }));
-  } catch {
-    throw new Trouble('NameUnknown', `DNS has no address for ${url}. Check ${field('urls')}.`);
+  } catch (error) {
+    throw new Trouble(
+      'NameUnknown',
+      `DNS has no address for ${url} (${String(Object(error).code)}). Check ${field('urls')}.`,
+    );
   }
 }
 
@@ -106,10 +109,12 @@ async function speaksTLS({ host, port, serverName }: Address): Promise<boolean> 
   } catch (error) {
     return /alert/i.test(wordsOf(error));
   } finally {
+    // The result is known, and a later error would end the process.
     socket.on('error', () => undefined).destroy();
   }
 }
 
+/** Only explains another error, so each failure means no. */
 const speaksHTTP = (at: Address): Promise<boolean> =>
   pageAt(at, '/version', undefined).then(
     () => true,

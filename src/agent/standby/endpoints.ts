@@ -118,12 +118,14 @@ export class Endpoints {
 
   /** For a hash, during which a member answers no client. */
   connectToFollower(): Promise<SourceLine> {
+    // Without a follower, the leader will do. The error of that attempt counts.
     return this.connect({ notLeader: true }).catch(() => this.connect());
   }
 
   /** One line to each voter that answers. */
   async connectToEach(): Promise<readonly SourceLine[]> {
     const { addresses } = await this.#usable();
+    // A member that is down serves no client, so it stands in the way of no switch.
     const lines = (await Promise.all(addresses.map((each) => this.#enter(each, {}).catch(() => [])))).flat();
     const distinct = [...new Map(lines.map((line) => [line.memberID, line])).values()];
     for (const line of lines) if (!distinct.includes(line)) line[Symbol.dispose]();
@@ -132,6 +134,7 @@ export class Endpoints {
 
   /** Whether the password in the Secret works now. */
   async acceptsPassword(): Promise<boolean> {
+    // The caller reports the refusal of the members, and the next look reports that of the source.
     using line = await new Endpoints(this.#given, this.#root).connect().catch(() => undefined);
     return line?.connection.visit.token !== undefined;
   }
@@ -237,6 +240,7 @@ export class Endpoints {
       using line = await this.#open(address, false);
       return [line];
     } catch {
+      // An address without an answer is a result of the survey. Where none works, `connect` says why.
       const isWorthIt = address.isSecure && otherName !== undefined && otherName !== address.serverName;
       return isWorthIt ? this.#glance({ ...address, serverName: otherName }) : [];
     }

@@ -62,6 +62,7 @@ async function onceAnswered({ host, base }: FetchBaseTask, tools: BaseTools): Pr
     try {
       return await securedRequest({ host, key }, `/base/${base}`, AbortSignal.any([stopping, late.signal]));
     } catch (error) {
+      // The Service of a new feeder needs a moment. The last error is reported.
       if (performance.now() > end)
         throw new Failure('SnapshotInterrupted', `The feeder at ${host} does not answer: ${wordsOf(error)}.`);
     } finally {

@@ -173,6 +173,7 @@ export class Members implements Disposable {
     const finished = this.#all.map((member) =>
       this.#ask(member, (link) => finishTakeover(link.call(), this.#copy.votes)),
     );
+    // One member is enough. If all fail, this throws the error of one of them instead of an AggregateError.
     await Promise.any(finished).catch(() => Promise.all(finished));
   }
 

@@ -63,6 +63,7 @@ function keyIn(root: string): string {
   try {
     return readFileSync(join(root, feederFolders.key, feederKeyFile), 'utf8');
   } catch {
+    // An empty key admits nobody, and the operator reports a feeder that does not answer.
     return '';
   }
 }

@@ -91,6 +91,7 @@ async function headerAt({ client }: Connection): Promise<ResponseHeader> {
     { deadline: Date.now() + answerMs },
   );
   const ended = new AbortController();
+  // `once` below gets the error. This listener takes the one that `cancel` causes.
   stream.on('error', () => undefined).on('status', () => setImmediate(() => ended.abort()));
   try {
     stream.write(create(WatchRequestSchema, { createRequest: { key: new Uint8Array([0]) } }));

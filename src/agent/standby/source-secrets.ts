@@ -7,7 +7,19 @@ import { passwordIn } from '../../values/password.ts';
 import { feederFolders, sourcePasswordFile, type FeedTask } from './feed-task.ts';
 import { field, Trouble } from './trouble.ts';
 
-const orEmpty = (path: string): Promise<Buffer> => readFile(path).catch(() => Buffer.alloc(0));
+/** A Secret does not have to have each key, so a missing file is empty. */
+async function orEmpty(path: string, unreadable: (why: string) => Trouble): Promise<Buffer> {
+  try {
+    return await readFile(path);
+  } catch (error) {
+    const { code } = Object(error);
+    if (code === 'ENOENT') return Buffer.alloc(0);
+    throw unreadable(`cannot be read (${String(code)})`);
+  }
+}
+
+const noPassword = (why: string): Trouble =>
+  new Trouble('PasswordMissing', `The Secret in ${field('passwordSecret')} ${why}.`);
 
 const unusable = (why: string): Trouble =>
   new Trouble('TLSSecretUnusable', `The Secret in ${field('tlsSecret')} ${why}.`);
@@ -15,7 +27,7 @@ const unusable = (why: string): Trouble =>
 /** `root`: has the mounted folders. An empty text stands for public CAs, or for no certificate. */
 export async function sourceIdentity({ hasTLS }: FeedTask['source'], root: string): Promise<Identity> {
   const paths = identityPaths(join(root, feederFolders.sourceTLS));
-  const read = async (path: string) => String(await orEmpty(path));
+  const read = async (path: string) => String(await orEmpty(path, unusable));
   const [authorities, certificate, key] = await Promise.all([
     read(paths.authorities),
     read(paths.certificate),
@@ -36,9 +48,8 @@ export async function sourceIdentity({ hasTLS }: FeedTask['source'], root: strin
 }
 
 export async function sourceLogins(user: string, root: string): Promise<readonly Login[]> {
-  const file = await orEmpty(join(root, feederFolders.password, sourcePasswordFile));
+  const file = await orEmpty(join(root, feederFolders.password, sourcePasswordFile), noPassword);
   const password = passwordIn(file.toString('base64'));
   if (password !== undefined) return [{ user, password }];
-  const why = 'does not exist, or has no password under this key';
-  throw new Trouble('PasswordMissing', `The Secret in ${field('passwordSecret')} ${why}.`);
+  throw noPassword('does not exist, or has no password under this key');
 }

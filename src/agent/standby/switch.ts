@@ -172,6 +172,7 @@ export class Switch {
       await whileFed(copying, feeding, bell, patience, (fed) => feeding.settle(last, fed));
     }
     // A fence does not stop changes of users.
+    // Users were equal at the comparison. No cluster accepts writes meanwhile, so a failure here does not hold the takeover back.
     if (copying.feeding?.hasBegun === true) await unless(late, copying.feeding.giveUsers(true)).catch(() => undefined);
   }
 
@@ -182,6 +183,7 @@ export class Switch {
       last: await this.#tools.source.use((line) => line.call().catchUp()),
     });
     for (; !late.aborted; await pause(againMs, late)) {
+      // The takeover goes on without the source. Afterwards, the guard reports an error that stays.
       const found = await unless(late, ask()).catch(() => undefined);
       if (found !== undefined) return found;
     }

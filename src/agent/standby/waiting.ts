@@ -29,12 +29,13 @@ export class Turns {
 
   take<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#last.then(work);
+    // The caller gets the error through `done`.
     this.#last = done.catch(() => undefined);
     return done;
   }
 }
 
-/** Ends early with the signal, and never throws. */
+/** Ends early with the signal, and never throws: the abort is its only error. */
 export const pause = (milliseconds: number, signal: AbortSignal): Promise<void> =>
   delay(milliseconds, undefined, { signal }).catch(() => undefined);
 
