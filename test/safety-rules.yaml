@@ -727,6 +727,9 @@ test/unit/agent/history/stretches.test.ts:
   - a time at which the recorder was behind is not restored
   - the time of a segment never goes back
   - what a member with other data has sent is not restored
+test/contract/etcd-mixed.test.ts:
+  - no call of operator, recorder or feeder crashes an old member during an upgrade from 3.4
+  - no AuthStatus is sent after a downgrade to 3.4 has begun
 test/contract/etcd-feeder.contract.ts:
   - an entry that makes no revision stops the replay
   - no write of a client gets into a replay

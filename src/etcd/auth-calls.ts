@@ -4,10 +4,10 @@ import { EtcdError } from '../errors.ts';
 import { passwordIn } from '../values/password.ts';
 import { isOnlyNamed, type AuthEntry, type AuthNames, type SeededPassword } from './auth.ts';
 import type { Call } from './call.ts';
-import { Auth, Permission_Type as Type, type Permission } from './gen/rpc_pb.ts';
+import { Auth, Permission_Type as Type, type AuthStatusResponse, type Permission } from './gen/rpc_pb.ts';
 import { etcdError } from './grpc-errors.ts';
+import { UnsupportedCall } from './rpc-versions.ts';
 import { seededPassword } from './seeded-password.ts';
-import { isAtLeast } from './versions.ts';
 
 /** The entries that exist of these users and roles, and the names of all roles of EtcdUsers. */
 export async function readAuth(call: Call, names: AuthNames): Promise<readonly AuthEntry[]> {
@@ -31,11 +31,22 @@ export async function readAuth(call: Call, names: AuthNames): Promise<readonly A
 
 const noNames: readonly string[] = [];
 
-async function isEnabled(call: Call): Promise<boolean> {
-  const { version } = await call.identity();
-  if (isAtLeast(version, '3.5.0')) return (await call.ask(Auth.method.authStatus, {})).enabled;
+/** Undefined if the cluster possibly has a member with etcd 3.4. */
+export async function readAuthStatus(call: Call): Promise<AuthStatusResponse | undefined> {
   try {
-    // etcd 3.4 can only be asked by a login. The log of etcd has this name with a warning.
+    return await call.ask(Auth.method.authStatus, {});
+  } catch (error) {
+    if (error instanceof UnsupportedCall) return undefined;
+    throw error;
+  }
+}
+
+const isEnabled = async (call: Call): Promise<boolean> =>
+  (await readAuthStatus(call))?.enabled ?? (await isEnabledByLogin(call));
+
+/** Works with each version: the login fails before it reaches the raft log. etcd logs a warning with this user name. */
+export async function isEnabledByLogin(call: Call): Promise<boolean> {
+  try {
     await call.ask(Auth.method.authenticate, { name: 'operator-asks-if-authentication-is-on' });
     return true;
   } catch (error) {

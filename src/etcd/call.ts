@@ -11,9 +11,13 @@ import type { Metadata } from '@grpc/grpc-js';
 import { EtcdError } from '../errors.ts';
 import type { Connection, Identity } from './connection.ts';
 import type { Endpoint } from './etcd.ts';
-import { KV, Maintenance, ResponseHeaderSchema, type ResponseHeader, type StatusResponse } from './gen/rpc_pb.ts';
+import { DowngradeRequest_DowngradeAction as DowngradeAction, KV, Maintenance } from './gen/rpc_pb.ts';
+import { ResponseHeaderSchema, type ResponseHeader, type StatusResponse } from './gen/rpc_pb.ts';
+import { etcdError } from './grpc-errors.ts';
 import type { Token } from './login.ts';
 import { metadataOf } from './login-calls.ts';
+import { isSafeWith34, UnsupportedCall } from './rpc-versions.ts';
+import { isAtLeast } from './versions.ts';
 import { unary } from './wire.ts';
 
 export class Call {
@@ -58,12 +62,13 @@ export class Call {
     return known;
   }
 
-  /** Fails at once if the member knows no leader, instead of waiting for one. */
+  /** Fails at once if the member knows no leader, instead of waiting for one. Throws `UnsupportedCall` if a member can be too old. */
   async ask<I extends DescMessage, O extends DescMessage>(
     method: DescMethodUnary<I, O>,
     request: MessageInitShape<I>,
   ): Promise<MessageShape<O>> {
     await this.identity();
+    if (!isSafeWith34(method) && !(await this.#isClusterFrom35())) throw new UnsupportedCall(method);
     return this.#send(method, request, true);
   }
 
@@ -71,6 +76,27 @@ export class Call {
   async catchUp(): Promise<bigint> {
     const { header } = await this.ask(KV.method.range, anyKey);
     return header?.revision ?? 0n;
+  }
+
+  /**
+   * Whether the cluster version is known to be 3.5 or newer, with no downgrade to 3.4 in progress. The cluster version is that of the oldest
+   * member, including learners and members that are down. It can go down, so nothing is cached. A client port can lack HTTP, and so /version.
+   */
+  async #isClusterFrom35(): Promise<boolean> {
+    const { version } = await this.identity();
+    if (!isAtLeast(version, '3.5.0')) return false;
+    // The storage version follows the cluster version, but never goes below 3.5.
+    // A validation is no option here: from 3.6 on, it does not check whether the cluster version is set.
+    if (isAtLeast(version, '3.6.0')) return isAtLeast((await this.status()).storageVersion, '3.6.0');
+    try {
+      // A linearizable read that changes nothing. It succeeds only if the cluster version is 3.5, and no downgrade is enabled.
+      await this.#send(Maintenance.method.downgrade, { action: DowngradeAction.VALIDATE, version: '3.4' }, true);
+      return true;
+    } catch (error) {
+      const { code, message } = etcdError('validate', error);
+      if (code === 'Refused' || message.includes('cluster version not found')) return false;
+      throw error;
+    }
   }
 
   async #send<I extends DescMessage, O extends DescMessage>(

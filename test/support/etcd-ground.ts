@@ -126,21 +126,24 @@ export function fakeGround(version: string): Ground {
 
 /** Real processes, each at a loopback address of its own with etcd's usual ports. Builds what is not built yet. */
 export async function realEtcd(minor: Minor, ...others: readonly Minor[]): Promise<RealGround> {
+  return realGround(versions.etcd[minor], await programsOf([minor, ...others]));
+}
+
+async function programsOf(minors: readonly Minor[]): Promise<Map<string, string>> {
   const programs = new Map<string, string>();
-  for (const each of [minor, ...others]) {
+  for (const each of minors) {
     const build = `etcd-${each}` as const;
     const built = await binaries([build], (line) => process.stderr.write(`${line}\n`));
     programs.set(versions.etcd[each], built(build, 'etcd'));
   }
-  return realGround(versions.etcd[minor], programs);
+  return programs;
 }
 
-/** An early patch of 3.4. Members can also start with the later one. */
-export async function earlyEtcd(): Promise<RealGround> {
+/** An early patch of 3.4. Members can also start with the later one, and with these minors. */
+export async function earlyEtcd(...others: readonly Minor[]): Promise<RealGround> {
   const [folder = ''] = await ensurePrograms([earlyEtcdRecipe()], () => undefined);
-  const later = (await binaries(['etcd-3.4'], () => undefined))('etcd-3.4', 'etcd');
-  const programs = { [versions.prebuilt.etcd]: join(folder, 'etcd'), [versions.etcd['3.4']]: later };
-  return realGround(versions.prebuilt.etcd, new Map(Object.entries(programs)));
+  const programs = await programsOf(['3.4', ...others]);
+  return realGround(versions.prebuilt.etcd, programs.set(versions.prebuilt.etcd, join(folder, 'etcd')));
 }
 
 async function realGround(version: string, programs: ReadonlyMap<string, string>): Promise<RealGround> {

@@ -55,8 +55,8 @@ export class Recording implements AsyncDisposable {
   }
 
   /** Nothing runs yet. The store is a volume. */
-  static async open(minor: Minor): Promise<Recording> {
-    const ground = await realEtcd(minor);
+  static async open(minor: Minor, given?: RealGround): Promise<Recording> {
+    const ground = given ?? (await realEtcd(minor));
     const volume = join(ground.folder, 'volume');
     await mkdir(volume);
     return new Recording(minor, ground, await openStore({ type: 'VolumeClaim' }, { volume, credentials: '', ca: '' }));

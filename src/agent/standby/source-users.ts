@@ -1,8 +1,7 @@
 // The users and roles of the source. A snapshot is the only way to their passwords, so the feeder takes one only after a change.
 // Danger avoided: a password that was changed while the copy followed does not work after the takeover, and the old one does.
-import { readAuth } from '../../etcd/auth-calls.ts';
+import { isEnabledByLogin, readAuthStatus } from '../../etcd/auth-calls.ts';
 import { Auth } from '../../etcd/gen/rpc_pb.ts';
-import { isAtLeast } from '../../etcd/versions.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
 import type { Endpoints } from './endpoints.ts';
 import { withoutFences } from './fence.ts';
@@ -14,7 +13,9 @@ import { hasAuth, isFence, type Users } from './users.ts';
 /** What tells a change without a snapshot. */
 export interface Mark {
   readonly isOn: boolean;
-  /** Undefined at an etcd 3.4 that shows no metrics. */
+  /** From AuthStatus, which a cluster with a 3.4 member must not get. Otherwise from a login and the metrics. */
+  readonly hasAuthStatus: boolean;
+  /** Undefined without AuthStatus and without metrics. */
   readonly revision: bigint | undefined;
   readonly fences: readonly string[];
   /** There is a user, or another role than that of a fence. */
@@ -27,12 +28,22 @@ const oldMarkMs = 5_000;
 /** Where nothing tells a change. */
 const blindMs = 600_000;
 
+interface LastMark {
+  readonly mark: Mark;
+  readonly cluster: bigint;
+  readonly index: bigint;
+  readonly time: number;
+}
+
+const isCurrent = ({ mark, index, time }: LastMark, raftIndex: bigint): boolean =>
+  raftIndex === index || (!mark.hasAuthStatus && performance.now() - time < oldMarkMs);
+
 const none: Users = { auth: [], passwords: new Map() };
 
 export class SourceUsers {
   readonly #source: Endpoints;
   readonly #folder: string;
-  #mark: { readonly mark: Mark; readonly cluster: bigint; readonly index: bigint; readonly time: number } | undefined;
+  #mark: LastMark | undefined;
   #stored: { readonly holdings: StoredHoldings; readonly users: Users; readonly time: number } | undefined;
 
   constructor(source: Endpoints, folder: string) {
@@ -49,13 +60,12 @@ export class SourceUsers {
 
   /** Each question about users is an entry in the log of etcd. So a source that nobody changes gets none, unless `isLast`. */
   async mark(line: SourceLine, isLast = false): Promise<Mark> {
-    const { raftIndex, version } = await line.call().status();
-    const isOld = !isAtLeast(version, '3.5.0');
+    const { raftIndex } = await line.call().status();
     const before = !isLast && this.#mark?.cluster === line.clusterID ? this.#mark : undefined;
-    const isRecent = (time: number) => isOld && performance.now() - time < oldMarkMs;
-    if (before !== undefined && (raftIndex === before.index || isRecent(before.time))) return before.mark;
-    const mark = await markAt(line, isOld, before?.mark);
-    this.#mark = { mark, cluster: line.clusterID, index: isOld ? raftIndex : raftIndex + 1n, time: performance.now() };
+    if (before !== undefined && isCurrent(before, raftIndex)) return before.mark;
+    const mark = await markAt(line, before?.mark);
+    const index = mark.hasAuthStatus ? raftIndex + 1n : raftIndex;
+    this.#mark = { mark, cluster: line.clusterID, index, time: performance.now() };
     return mark;
   }
 
@@ -92,26 +102,22 @@ export class SourceUsers {
 const revisionWith = ({ auth, authRevision }: StoredHoldings, fences: readonly string[]): bigint =>
   authRevision + BigInt(fences.filter((role) => !auth.some((each) => 'role' in each && each.role === role)).length);
 
-async function markAt(line: SourceLine, isOld: boolean, before: Mark | undefined): Promise<Mark> {
-  const { isOn, revision } = isOld ? await versionOfOld(line) : await versionOf(line);
-  if (revision !== undefined && revision === before?.revision) return { ...before, isOn };
+async function markAt(line: SourceLine, before: Mark | undefined): Promise<Mark> {
+  const status = await readAuthStatus(line.call());
+  const { isOn, revision } =
+    status === undefined ? await versionOfOld(line) : { isOn: status.enabled, revision: status.authRevision };
+  const found = { isOn, revision, hasAuthStatus: status !== undefined };
+  if (revision !== undefined && revision === before?.revision) return { ...before, ...found };
   const [{ users }, { roles }] = await Promise.all([
     line.call().ask(Auth.method.userList, {}),
     line.call().ask(Auth.method.roleList, {}),
   ]);
-  return { isOn, revision, fences: roles.filter(isFence), hasAny: users.length > 0 || !roles.every(isFence) };
-}
-
-type Version = Pick<Mark, 'isOn' | 'revision'>;
-
-async function versionOf(line: SourceLine): Promise<Version> {
-  const { enabled, authRevision } = await line.call().ask(Auth.method.authStatus, {});
-  return { isOn: enabled, revision: authRevision };
+  return { ...found, fences: roles.filter(isFence), hasAny: users.length > 0 || !roles.every(isFence) };
 }
 
 /** Etcd 3.4 has the number only in its metrics. Behind a Service, those can be of a member that is behind. */
-async function versionOfOld(line: SourceLine): Promise<Version> {
-  const isOn = (await readAuth(line.call(), { users: [], roles: [] })).some(({ kind }) => kind === 'Enabled');
+async function versionOfOld(line: SourceLine): Promise<Pick<Mark, 'isOn' | 'revision'>> {
+  const isOn = await isEnabledByLogin(line.call());
   await line.call().catchUp();
   const { raftAppliedIndex } = await line.call().status();
   for (let left = 3; ; left -= 1) {

@@ -6,7 +6,7 @@ import { etcdError } from '../../../etcd/grpc-errors.ts';
 import type { Cause } from '../record-task.ts';
 import type { Line } from './line.ts';
 import { Broken, type Listener, type Position } from './listener.ts';
-import { blindAuthMs, Looks } from './looks.ts';
+import { Looks } from './looks.ts';
 import type { Source } from './source.ts';
 import { Tail } from './tail.ts';
 import { noDigest } from './transactions.ts';
@@ -105,7 +105,6 @@ export class Follower {
       listener.complete(time);
     };
     await tail.reached(0n);
-    const authMs = (await looks.hasAuthVersion()) ? pace.lookMs : blindAuthMs;
     await Promise.all([
       repeat(complete),
       // A list of 100,000 leases keeps both sides busy.
@@ -114,11 +113,7 @@ export class Follower {
         () => Math.max(pace.lookMs, tail.leases.size / 5),
       ),
       repeat(() => looks.atCompaction()),
-      withoutUsers ??
-        repeat(
-          () => looks.atAuth(),
-          () => authMs,
-        ),
+      withoutUsers ?? repeat(() => looks.atAuth(stopping.aborted)),
       repeat(async () => void this.#hashIfDue(looks)),
     ]);
   }

@@ -1,12 +1,11 @@
 // What a watch does not carry: leases without keys and their end, compactions, users and roles, and hashes. Each look tells what has changed.
-import { readAuth } from '../../../etcd/auth-calls.ts';
+import { readAuth, readAuthStatus } from '../../../etcd/auth-calls.ts';
 import type { AuthEntry } from '../../../etcd/auth.ts';
 import type { DataHash } from '../../../etcd/etcd.ts';
 import { Auth, Maintenance } from '../../../etcd/gen/rpc_pb.ts';
 import { Lease } from '../../../etcd/gen/stream_pb.ts';
 import { etcdError } from '../../../etcd/grpc-errors.ts';
 import { readingMs } from '../../../etcd/snapshot.ts';
-import { isAtLeast } from '../../../etcd/versions.ts';
 import { same } from '../../../values/same.ts';
 import { largestOnLeader } from '../../member.ts';
 import type { Line } from './line.ts';
@@ -16,8 +15,8 @@ import type { Tail } from './tail.ts';
 /** So many looks pass between two lists of all leases. */
 const restateLooks = 60;
 
-/** etcd 3.4 has no number that tells a change of users. Reading all of them costs an entry in its log for each user and role. */
-export const blindAuthMs = 10_000;
+/** Without AuthStatus, no number tells a change of users. Reading all of them costs an entry in the raft log for each user and role. */
+const blindAuthMs = 10_000;
 
 const authMs = 30_000;
 
@@ -30,6 +29,8 @@ export class Looks {
   #auth: { readonly entries: readonly AuthEntry[]; readonly version: string | undefined } | undefined;
   /** The log of etcd has nothing new about users up to here. */
   #authIndex = 0n;
+  /** When all users were last read. */
+  #authReadAt = -Infinity;
 
   constructor(tail: Tail) {
     this.#tail = tail;
@@ -74,29 +75,30 @@ export class Looks {
     this.#tail.tell([{ kind: 'Compaction', limit }]);
   }
 
-  /** Each question about users is an entry in the log of etcd. So a cluster that nobody changes gets none. */
-  async atAuth(): Promise<void> {
+  /** Each question about users is an entry in the log of etcd. So a cluster that nobody changes gets none. `isLast`: the follower stops afterwards. */
+  async atAuth(isLast: boolean): Promise<void> {
     const { raftIndex } = await this.#line.call().status();
     if (raftIndex <= this.#authIndex) return;
     const version = await this.#authVersion();
-    if (version === undefined || version !== this.#auth?.version) {
-      const entries = await this.#steadyAuth();
-      if (entries === undefined) return;
-      await this.#tail.caughtUp();
-      if (!same(entries, this.#auth?.entries)) this.#tail.tell([{ kind: 'Auth', auth: entries }]);
-      this.#auth = { entries, version };
-    }
-    this.#authIndex = raftIndex + 1n;
+    if (version === undefined && !isLast && performance.now() - this.#authReadAt < blindAuthMs) return;
+    const isUnchanged = version !== undefined && version === this.#auth?.version;
+    if (isUnchanged || (await this.#tellAuth(version))) this.#authIndex = raftIndex + 1n;
   }
 
-  async hasAuthVersion(): Promise<boolean> {
-    return isAtLeast((await this.#line.call().identity()).version, '3.5.0');
+  /** Reads all users, and tells a change. False: somebody is changing them. */
+  async #tellAuth(version: string | undefined): Promise<boolean> {
+    const entries = await this.#steadyAuth();
+    this.#authReadAt = performance.now();
+    if (entries === undefined) return false;
+    await this.#tail.caughtUp();
+    if (!same(entries, this.#auth?.entries)) this.#tail.tell([{ kind: 'Auth', auth: entries }]);
+    this.#auth = { entries, version };
+    return true;
   }
 
   async #authVersion(): Promise<string | undefined> {
-    if (!(await this.hasAuthVersion())) return undefined;
-    const { enabled, authRevision } = await this.#line.call().ask(Auth.method.authStatus, {});
-    return `${enabled} ${authRevision}`;
+    const status = await readAuthStatus(this.#line.call());
+    return status && `${status.enabled} ${status.authRevision}`;
   }
 
   /** No call reads all users at one moment. Undefined: somebody is changing them. */
