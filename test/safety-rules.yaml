@@ -523,6 +523,7 @@ test/unit/cluster/rules/versions-of-images.test.ts:
   - a new image that a person gave one Pod is not the version of the cluster
 test/unit/cluster/rules/versions.test.ts:
   - a raft snapshot counts only if it is newer than the cluster version
+  - 3.6 starts only after a raft snapshot, which replaces the log of 3.4
   - the next minor waits until the cluster version has risen
   - every voter reports the cluster version
   - no downgrade of a member whose data has the newer format

@@ -3,7 +3,7 @@
  * the old members must survive. Needs micromamba.
  *
  * @level full
- * @builds etcd-3.4, etcd-3.5
+ * @builds etcd-3.4, etcd-3.5, etcd-3.6
  */
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { readAuthStatus } from '../../src/etcd/auth-calls.ts';
@@ -16,7 +16,7 @@ import { voidedTicket } from '../../src/etcd/ticket.ts';
 import { versions } from '../../tools/build/catalog.mjs';
 import { hasPrebuilt } from '../../tools/build/conda.mjs';
 import { earlyEtcd, type Place } from '../support/etcd-ground.ts';
-import { gateway } from '../support/gateway.ts';
+import { base64, gateway } from '../support/gateway.ts';
 import { Move } from '../support/moving.ts';
 import { Recording } from '../support/recording.ts';
 
@@ -63,7 +63,7 @@ async function expectUnharmed(): Promise<void> {
 
 (hasPrebuilt() ? describe : describe.skip)('a cluster in mid-upgrade from an early patch of 3.4', () => {
   beforeEach(async () => {
-    cluster = await Recording.open('3.5', await earlyEtcd('3.5'));
+    cluster = await Recording.open('3.5', await earlyEtcd('3.5', '3.6'));
     a = cluster.first;
     b = cluster.ground.place('b');
     c = cluster.ground.place('c');
@@ -137,7 +137,9 @@ async function expectUnharmed(): Promise<void> {
     await etcd.countCheckKeys(a);
     await etcd.deleteCheckKeys(a);
     await cluster.put('second');
-    await etcd.compact(a, await cluster.put('third'));
+    // Patches differ in whether a compaction keeps a delete at its own revision.
+    const { header } = await gateway(a, 'kv/deleterange', { key: base64('second') });
+    for (const place of cluster.members) await etcd.compact(place, BigInt(header.revision));
     await etcd.defragment(a);
     await etcd.metrics(a);
     await cluster.snapshot();
@@ -149,6 +151,22 @@ async function expectUnharmed(): Promise<void> {
     await expectUnharmed();
     expect(await etcd.authentication(b, names)).toHaveLength(account.length);
     for (const entry of account.toReversed()) await etcd.changeAuthentication(a, entry, false);
+    await expectUnharmed();
+  });
+
+  test('can go on to 3.6 after a request to /health only with a later raft snapshot', async () => {
+    const { ground } = cluster;
+    await cluster.until(async () => (await fetch(`http://${b.host}:2381/health`)).ok);
+    for (const place of [b, c]) await restart(place, upgraded);
+    await cluster.until(async () => (await ground.etcd.metrics(a)).clusterVersion === '3.5');
+    await restart(c, versions.etcd['3.6']);
+    expect(ground.ended(c)).toContain('disallowed v2 WAL');
+    cluster.members = [a, b];
+    await cluster.until(async () => {
+      await ground.etcd.writeEntries(a, 5_000);
+      return (await ground.etcd.metrics(a)).raftSnapshots !== 0;
+    });
+    await restart(a, versions.etcd['3.6']);
     await expectUnharmed();
   });
 

@@ -225,8 +225,8 @@ function launch(program: string, args: readonly string[], variables: Readonly<Re
     const { said } = launched;
     launched.words = `exit ${code ?? signal}: ${said}`;
     // A test may expect an exit, but neither of these; what fails next would not say why. Except that etcd panics when it is asked
-    // for its status between its removal and its end.
-    const isExpected = said.includes('failed to find local ID in cluster members');
+    // for its status between its removal and its end, and when 3.6 finds a request of the v2 API in its log.
+    const isExpected = /failed to find local ID in cluster members|detected disallowed v2 WAL/.test(said);
     const panicked = said.includes('"level":"panic"') && !isExpected;
     if (signal !== null || panicked) process.stderr.write(`etcd ended, ${launched.words}\n`);
   });

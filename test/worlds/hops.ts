@@ -60,8 +60,8 @@ function* mixtures({ from, to }: Hop, { count, size }: Voters, also: Partial<Wor
 function* up(hop: Hop, voters: Voters): Generator<Stage> {
   const [from, to] = [minorOf(hop.from), minorOf(hop.to)];
   const odd = { clusterVersion: from };
-  // Nobody goes to 3.7 before a raft snapshot of each is noted.
-  const also = numberOf(to) < 7 ? { hasOldEntries: true } : { proof: from };
+  // Nobody goes to 3.6 or 3.7 before a raft snapshot of each is noted.
+  const also = { ...(numberOf(to) < 7 && { hasOldEntries: true }), ...(numberOf(to) > 5 && { proof: from }) };
   for (const is of numberOf(to) < 7 ? [] : unproven(hop.from)) yield { ...is, odd };
   for (const is of mixtures(hop, voters, { stored: from, ...also })) yield { ...is, odd };
   const all = { ...running(hop.to), ...also };

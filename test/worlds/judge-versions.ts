@@ -95,7 +95,8 @@ export const cancelling: Dangers = {
 };
 
 export const writing: Dangers = {
-  'writes entries for nothing': ({ before }) => numberOf(before.asks) < 7 || before.clusterVersion !== '3.6',
+  'writes entries for nothing': ({ before }) =>
+    before.clusterVersion === '3.4' || numberOf(before.asks) <= numberOf(before.clusterVersion),
 };
 
 export const endsOfVersions: Readonly<Record<string, (w: World) => boolean>> = {

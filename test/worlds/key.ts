@@ -99,9 +99,9 @@ function tlsKey({ tls, claim, pod }: WorldMember): string {
   return ofPod === '' && ofClaim === '' && !isListedSecure ? '' : ` ${ofClaim}, ${ofPod} ${isListedSecure}`;
 }
 
-/** What the operator saw first of its process; the number itself tells nothing. Who does not go to 3.7 does not ask. */
+/** What the operator saw first of its process; the number itself tells nothing. Only the way to 3.6 and 3.7 asks. */
 function snapshotsSince({ asks, memory }: World, m: WorldMember): string {
-  if (numberOf(asks) < 7) return '';
+  if (numberOf(asks) < 6) return '';
   const words = Object.entries(memory.snapshots).filter(([word]) => word.startsWith(`${idOf(m)} `));
   return words.map(([word, before]) => `${word.split(' ')[1]} ${m.snapshots - before}`).join();
 }

@@ -70,7 +70,7 @@ export const workReasons = {
     'Nothing. If the request is refused, set `storage.updatePolicy: Replace`.',
   ),
   WritingEntries: work(
-    'An upgrade to etcd 3.7 or a new member needs more log entries. The operator writes entries that change no key.',
+    'An upgrade to etcd 3.6 or 3.7, or a new member, needs more log entries. The operator writes entries that change no key.',
   ),
   RecordingSnapshots: work(
     'The operator notes which members have written a raft snapshot.',

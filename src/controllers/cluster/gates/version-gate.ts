@@ -2,8 +2,8 @@
 // version that all members understand, says whether that is an upgrade, a downgrade, or a way back. Pure.
 //
 // Dangers avoided, each seen with real etcd:
-// - etcd 3.7.3 cannot read what 3.5 wrote to the log. So each member first writes a raft snapshot while all members run
-//   3.6.
+// - etcd 3.7.3 cannot read what 3.5 wrote to the log, and 3.6 panics on the entry that 3.4 writes for each request to
+//   /health. So each member first writes a raft snapshot while all members run the minor between.
 // - A member with a version below the cluster version ends with a panic.
 // - No empty member can join while a downgrade is enabled.
 // Why the operator writes entries that delete nothing: docs/decisions/0008-changes-of-version.md
@@ -91,7 +91,7 @@ function up(o: Observed, path: UpgradePath, { to, clusterVersion }: Upgrade): Ve
   if (cancel !== undefined) return cancel;
   if (minor(path.from) !== minor(clusterVersion))
     return waitFor(path, `the cluster version is still ${minor(clusterVersion)}`);
-  return minor(to) === '3.7' ? provenSnapshots(o, path) : undefined;
+  return isBefore36(to) ? undefined : provenSnapshots(o, path, minor(to));
 }
 
 /**
@@ -160,20 +160,20 @@ const storedAs = ([m]: readonly Member[]): string =>
   (m === undefined ? undefined : answerOf(m)?.storageVersion) ?? 'an unknown version';
 
 /**
- * Each voter must have written a raft snapshot since the cluster version is 3.6. The log after that snapshot has
- * nothing of 3.5.
+ * Each voter must have written a raft snapshot under the current cluster version. The log after that snapshot has
+ * nothing of an earlier minor. `next`: X.Y.
  */
-function provenSnapshots(o: Observed, path: UpgradePath): Verdict | undefined {
-  const isBelow = (m: Member) => minor(m.latch.version ?? '') !== '3.7';
+function provenSnapshots(o: Observed, path: UpgradePath, next: string): Verdict | undefined {
+  const isBelow = (m: Member) => minor(m.latch.version ?? '') !== next;
   const unproven = voters(o).filter((m) => isBelow(m) && m.latch.raftSnapshot !== clusterVersionOf(m));
   if (unproven.length === 0) return undefined;
   const proven = unproven.filter((m) => hasSnapshot(o, m));
   const noted = proven.flatMap((m) => latchStep(m, { raftSnapshot: clusterVersionOf(m) ?? '' }));
-  const message = `The operator notes that ${namesOf(proven)} wrote a raft snapshot, from which etcd 3.7 can start.`;
-  return actIfAny('RecordingSnapshots', message, noted) ?? writeEntries(o, path, unproven);
+  const message = `The operator notes that ${namesOf(proven)} wrote a raft snapshot, from which etcd ${next} can start.`;
+  return actIfAny('RecordingSnapshots', message, noted) ?? writeEntries(o, path, unproven, next);
 }
 
-function writeEntries(o: Observed, path: UpgradePath, unproven: readonly Member[]): Verdict {
+function writeEntries(o: Observed, path: UpgradePath, unproven: readonly Member[], next: string): Verdict {
   const leader = leaderOf(o);
   if (leader === undefined) return waitFor(path, 'the cluster has no leader');
   const after = answerOf(leader)?.raftIndex ?? 0;
@@ -181,7 +181,7 @@ function writeEntries(o: Observed, path: UpgradePath, unproven: readonly Member[
   const entries: Step = { kind: 'WriteEntries', member: leader.name, entries: Math.min(enough, mostEntries), after };
   return act(
     'WritingEntries',
-    `Before etcd 3.7, ${namesOf(unproven)} must write a raft snapshot. So the operator writes log entries, which change no key and no revision.`,
+    `Before etcd ${next}, ${namesOf(unproven)} must write a raft snapshot. So the operator writes log entries, which change no key and no revision.`,
     [entries],
   );
 }

@@ -4,7 +4,7 @@ import type { ImageFacts, ImagePodFacts } from '../../../../src/controllers/clus
 import { images } from '../../../../src/controllers/cluster/rules/change/images.ts';
 import { rollout } from '../../../../src/controllers/cluster/rules/change/rollout.ts';
 import { minors } from '../../../../src/etcd/versions.ts';
-import { imagesSeen, members, observed, pod, withSpec, type Modifier } from '../../../support/observed.ts';
+import { imagesSeen, latched, members, observed, pod, withSpec, type Modifier } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
 import { all, at, wants } from '../../../support/versions.ts';
 
@@ -103,28 +103,29 @@ describe('images', () => {
 });
 
 describe('no member restarts', () => {
+  const proven = latched({ version: '3.5.35', raftSnapshot: '3.5' });
   const stops = { kind: 'stalled', reason: 'RolloutStalled', holds: [] } as const;
   const pulls = { kind: 'wait', reason: 'PullingImages', holds: [] } as const;
   table(rollout, {
     'before the images are pulled': {
-      given: observed(all('3.5.35'), to('3.6.16')),
+      given: observed(all('3.5.35', {}, proven), to('3.6.16')),
       says: pulls,
       names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'while the version of an image is unknown': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows(image({}), 'a')),
+      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows(image({}), 'a')),
       says: pulls,
       names: ['shop-aaaaa'],
     },
     'for an image with another etcd version': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows(image({ says: '3.5.9' }), 'c')),
+      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows(image({ says: '3.5.9' }), 'c')),
       says: stops,
       commands: [],
       printed: true,
     },
     'for members on the same node, and the status names the node once': {
       given: observed(
-        all('3.5.35', {}, pod({ node: 'node-x' })),
+        all('3.5.35', {}, proven, pod({ node: 'node-x' })),
         wants('3.6.16'),
         shows(image({ says: '3.5.9' }), 'a', 'c'),
       ),
@@ -133,20 +134,20 @@ describe('no member restarts', () => {
       commands: [],
     },
     'for an image without etcd': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows(image({ says: '' }), 'c')),
+      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows(image({ says: '' }), 'c')),
       says: stops,
       commands: [],
       printed: true,
     },
     'for an image that cannot be pulled': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows(image({ trouble: 'no such image' }), 'b')),
+      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows(image({ trouble: 'no such image' }), 'b')),
       says: stops,
       mentions: ['node-b', '3.6.16', 'no such image', 'spec.image'],
       commands: [],
     },
     'for the first of two versions, if the second image cannot be pulled': {
       given: observed(
-        all('3.5.35'),
+        all('3.5.35', {}, proven),
         wants('3.7.3'),
         shows(
           {
@@ -168,12 +169,12 @@ describe('no member restarts', () => {
       names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
     },
     'after a check for an old spec': {
-      given: observed(all('3.5.35'), wants('3.6.16'), shows({ podHash: 'earlier' }, 'b')),
+      given: observed(all('3.5.35', {}, proven), wants('3.6.16'), shows({ podHash: 'earlier' }, 'b')),
       says: pulls,
       names: ['shop-bbbbb'],
     },
     'until all images are checked': {
-      given: observed(all('3.5.35'), to('3.6.16'), imagesSeen),
+      given: observed(all('3.5.35', {}, proven), to('3.6.16'), imagesSeen),
       says: {
         kind: 'act',
         reason: 'RestartingMember',

@@ -18,6 +18,7 @@ import { all, at, wants } from '../../../support/versions.ts';
 const waits = (reason: string) => ({ kind: 'wait', reason, holds: [] }) as const;
 const acts = (reason: string, ...steps: readonly string[]) => ({ kind: 'act', reason, steps }) as const;
 const proven = latched({ version: '3.6.16', raftSnapshot: '3.6' });
+const provenOn35 = latched({ version: '3.5.35', raftSnapshot: '3.5' });
 const ordered = { clusterVersion: '3.5', downgradeTo: '3.5' } as const;
 
 table(rollout, {
@@ -28,7 +29,7 @@ table(rollout, {
     mentions: ['3.6.16'],
   },
   'a new minor version needs a new ticket': {
-    given: observed(all('3.5.35'), wants('3.6.16')),
+    given: observed(all('3.5.35', {}, provenOn35), wants('3.6.16')),
     says: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
     mentions: ['1 of 3', '3.6.16'],
   },
@@ -44,6 +45,15 @@ table(rollout, {
     ),
     says: waits('WaitingForVersion'),
     printed: true,
+  },
+  'before 3.6, every member must write a raft snapshot': {
+    given: observed(all('3.5.35', { raftSnapshots: 0 }), wants('3.6.16')),
+    says: acts('WritingEntries', 'WriteEntries behind 1000'),
+    mentions: ['3.6'],
+  },
+  'a raft snapshot under 3.5 does not count for 3.7': {
+    given: observed(all('3.6.16', {}, latched({ version: '3.6.16', raftSnapshot: '3.5' })), wants('3.7.3')),
+    says: acts('WritingEntries', 'WriteEntries behind 1000'),
   },
   'before 3.7, every member must write a raft snapshot': {
     given: observed(all('3.6.16', { raftSnapshots: 0 }), wants('3.7.3')),
