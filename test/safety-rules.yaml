@@ -525,6 +525,7 @@ test/unit/cluster/rules/versions.test.ts:
   - a raft snapshot counts only if it is newer than the cluster version
   - 3.6 starts only after a raft snapshot, which replaces the log of 3.4
   - the next minor waits until the cluster version has risen
+  - an early patch of 3.4 does not go to 3.5 beside a recorder of an earlier release
   - every voter reports the cluster version
   - no downgrade of a member whose data has the newer format
   - no downgrade of a member that does not answer
@@ -586,6 +587,7 @@ test/unit/history/report.test.ts:
   - a recorder that falls silent is late, whatever it said last
   - a hibernation does not make a late history good
   - a recorder with a wrong clock never makes BackedUp True
+  - an outdated recorder counts until its Pod is gone
 test/unit/schedule/bases.test.ts:
   - no retention deletes the base of the oldest moment
   - no retention deletes the base that the recorder moves on to

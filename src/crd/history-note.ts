@@ -14,6 +14,8 @@ export interface HistoryNote {
   readonly verdict: Verdict;
   /** The store says that another cluster has taken over. In the form of the annotation `replaced-by`. */
   readonly replacedBy?: string;
+  /** A recorder Pod exists, possibly terminating, that this operator would not create. Absent in the notes of earlier releases. */
+  readonly hasOutdatedRecorder?: boolean;
 }
 
 export const historyNoteName = (cluster: string): string => `${cluster}-history`;

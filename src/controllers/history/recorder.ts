@@ -87,6 +87,12 @@ export const ageOf = ({ metadata }: Pod, now: number): number => now - milliseco
 export const recorderOf = ({ recorders }: Pick<ObservedHistory, 'recorders'>): Pod | undefined =>
   recorders.find((pod) => !isEnding(pod));
 
+/** Also a Pod that is being deleted: on an unreachable node, it can still run. */
+export function hasOutdatedRecorder(o: ObservedHistory): boolean {
+  const wanted = wantedRecorder(o);
+  return o.recorders.some((pod) => wanted === undefined || differs(pod, wanted.pod));
+}
+
 /** What the Pod has said that exists now. */
 export const saidNow = (o: ObservedHistory): HistoryState | undefined =>
   o.heard?.pod === recorderOf(o)?.metadata?.uid ? o.heard?.state : undefined;

@@ -13,7 +13,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import { knownBackup, storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
-import { rests } from './recorder.ts';
+import { hasOutdatedRecorder, rests } from './recorder.ts';
 import { trialEvents } from './trial-result.ts';
 import { trialStatus } from './trials.ts';
 import { delayMs, verdictOf, type Refusals } from './verdict.ts';
@@ -22,7 +22,8 @@ import { delayMs, verdictOf, type Refusals } from './verdict.ts';
 export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | undefined {
   const before = historyNoteIn(o.published);
   const [backup, verdict] = [backupOf(o, refused), verdictOf(o, refused)];
-  const note = withoutUndefined<HistoryNote>({ at: o.now, backup, verdict, replacedBy: storedReplacement(o) });
+  const facts = { replacedBy: storedReplacement(o), hasOutdatedRecorder: hasOutdatedRecorder(o) };
+  const note = withoutUndefined<HistoryNote>({ at: o.now, backup, verdict, ...facts });
   if (before === undefined || Math.abs(o.now - before.at) >= historyNoteMs) return note;
   if (!same(outlineOf(before), outlineOf(note))) return note;
   return same(before.verdict, note.verdict) || isRewording(before, note)
@@ -34,7 +35,8 @@ export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | und
 const isRewording = ({ verdict: a }: HistoryNote, { verdict: b }: HistoryNote): boolean =>
   a.status === b.status && a.reason === b.reason && !['AgentNotStarted', 'NoBase'].includes(a.reason);
 
-const outlineOf = ({ backup: { from, interruptions, newerVersions, trial }, replacedBy }: HistoryNote) => [
+const outlineOf = ({ backup: { from, interruptions, newerVersions, trial }, replacedBy, ...note }: HistoryNote) => [
+  note.hasOutdatedRecorder ?? 'unknown',
   replacedBy ?? '',
   from === undefined,
   interruptions ?? [],

@@ -108,6 +108,19 @@ test('a new Pod within seconds changes nothing in the status', async () => {
   expect([await ground.note(), histories.events]).toEqual([before, []]);
 });
 
+test('the note tells of a recorder with the image of an earlier operator until its Pod is gone', async () => {
+  const { ground, histories } = await recording();
+  const metadata = { namespace: 'operators', name: 'op' };
+  ground.others.remove(pods, metadata);
+  await ground.others.create(pods, { metadata, spec: { containers: [{ name: 'operator', image: 'operator:2' }] } });
+  await histories.pass();
+  await histories.pass();
+  expect([await ground.recorder(), (await ground.note())?.hasOutdatedRecorder]).toEqual([undefined, true]);
+  gone(ground);
+  await histories.pass();
+  expect((await ground.note())?.hasOutdatedRecorder).toBe(false);
+});
+
 test('a new history causes no Warning', async () => {
   const { ground, histories } = await turnedOn();
   await histories.pass();

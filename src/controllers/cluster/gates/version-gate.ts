@@ -4,13 +4,16 @@
 // Dangers avoided, each seen with real etcd:
 // - etcd 3.7.3 cannot read what 3.5 wrote to the log, and 3.6 panics on the entry that 3.4 writes for each request to
 //   /health. So each member first writes a raft snapshot while all members run the minor between.
+// - A recorder of an earlier release crashes the members before 3.4.31 as soon as one member runs 3.5.
 // - A member with a version below the cluster version ends with a panic.
 // - No empty member can join while a downgrade is enabled.
 // Why the operator writes entries that delete nothing: docs/decisions/0008-changes-of-version.md
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../../crd/kinds.ts';
+import { labels as ownLabels } from '../../../crd/labels.ts';
 import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
 import { allowedHost } from '../../../etcd/endpoint.ts';
+import { panicsOnAuthStatus } from '../../../etcd/rpc-versions.ts';
 import { isMinorAbove, olderFirst } from '../../../etcd/upgrade-path.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { hash } from '../../../values/hash.ts';
@@ -91,7 +94,18 @@ function up(o: Observed, path: UpgradePath, { to, clusterVersion }: Upgrade): Ve
   if (cancel !== undefined) return cancel;
   if (minor(path.from) !== minor(clusterVersion))
     return waitFor(path, `the cluster version is still ${minor(clusterVersion)}`);
-  return isBefore36(to) ? undefined : provenSnapshots(o, path, minor(to));
+  return isBefore36(to) ? outdatedRecorder(o, path) : provenSnapshots(o, path, minor(to));
+}
+
+/** The controller of histories replaces such a recorder within seconds, but `version` can change together with the operator. */
+function outdatedRecorder(o: Observed, path: UpgradePath): Verdict | undefined {
+  const isAtRisk = o.members.flatMap(versionsOf).some(panicsOnAuthStatus);
+  if (!isAtRisk || o.history === undefined || o.history.hasOutdatedRecorder === false) return undefined;
+  const list = kubectl(o, `get pods -l ${ownLabels.records}=${clusterName(o).name}`);
+  return {
+    ...waitFor(path, 'an outdated recorder can still run, and crash members before 3.4.31'),
+    action: `If this lasts, run ${list}, and end the older Pod.`,
+  };
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   now as moment,
   observed,
   pod,
+  type Modifier,
   unreachable,
   withStatus,
 } from '../../../support/observed.ts';
@@ -21,6 +22,14 @@ const proven = latched({ version: '3.6.16', raftSnapshot: '3.6' });
 const provenOn35 = latched({ version: '3.5.35', raftSnapshot: '3.5' });
 const ordered = { clusterVersion: '3.5', downgradeTo: '3.5' } as const;
 
+/** What the controller of histories has published. */
+const historyNote =
+  (facts: { readonly hasOutdatedRecorder?: boolean }): Modifier =>
+  (o) => ({
+    ...o,
+    history: { at: moment, backup: {}, verdict: { status: 'True', reason: 'Recording', message: '' }, ...facts },
+  });
+
 table(rollout, {
   'all members run the wanted version': { given: observed(all('3.6.16'), wants('3.6.16')) },
   'a new patch version reaches members one by one': {
@@ -32,6 +41,24 @@ table(rollout, {
     given: observed(all('3.5.35', {}, provenOn35), wants('3.6.16')),
     says: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
     mentions: ['1 of 3', '3.6.16'],
+  },
+  'an early patch of 3.4 does not go to 3.5 while an outdated recorder exists': {
+    given: observed(all('3.4.16'), wants('3.5.35'), historyNote({ hasOutdatedRecorder: true })),
+    says: waits('WaitingForVersion'),
+    commands: ['kubectl -n prod get pods -l etcdoperator.dev/records=shop'],
+  },
+  'an early patch of 3.4 does not go to 3.5 while the note about the recorder is that of an earlier release': {
+    given: observed(all('3.4.16'), wants('3.5.35'), historyNote({})),
+    says: waits('WaitingForVersion'),
+    commands: ['kubectl -n prod get pods -l etcdoperator.dev/records=shop'],
+  },
+  'an early patch of 3.4 goes to 3.5 beside a current recorder': {
+    given: observed(all('3.4.16'), wants('3.5.35'), historyNote({ hasOutdatedRecorder: false })),
+    says: acts('RestartingMember', 'Latch shop-bbbbb', 'EvictPod shop-bbbbb'),
+  },
+  'a late patch of 3.4 goes to 3.5 beside any recorder': {
+    given: observed(all('3.4.31'), wants('3.5.35'), historyNote({ hasOutdatedRecorder: true })),
+    says: acts('RestartingMember', 'WriteTicket shop-bbbbb', 'Latch shop-bbbbb', 'ChangeImage shop-bbbbb'),
   },
   'the next minor waits until the cluster version has risen': {
     given: observed(all('3.5.35', { clusterVersion: '3.4' }), wants('3.7.3')),
