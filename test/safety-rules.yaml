@@ -827,6 +827,7 @@ test/unit/cluster/rules/copy-members.test.ts:
   - the PVCs of an earlier copy stay until the new copy has their revision
 test/unit/cluster/rules/feeder.test.ts:
   - an upgrade of the operator costs a copy neither its snapshot nor the connection to its fenced source
+  - an outdated feeder does not stay at a source with an early patch of 3.4
 test/unit/cluster/loop-standby-users.test.ts:
   - after a takeover, clients without a certificate get in, and no member restarts
 test/unit/cluster/beside-standby.test.ts:

@@ -1,6 +1,7 @@
 // Keeps one feeder for a copy: its Secret, its Service and its Pod. Pure.
 // Danger avoided: two feeders with the same number lead with the same term, and mix their entries.
-import { feederPort } from '../../../agent/standby/feed-task.ts';
+import { feederPort, type FeederState } from '../../../agent/standby/feed-task.ts';
+import { panicsOnAuthStatus } from '../../../etcd/rpc-versions.ts';
 import type { Service } from '../../../kube/objects.ts';
 import { withFullStop } from '../../../values/sentence.ts';
 import { milliseconds } from '../../../values/time.ts';
@@ -130,9 +131,14 @@ function isIrreplaceable(o: Observed): boolean {
   const state = o.standby?.state;
   if (state === undefined || state.halt !== undefined) return false;
   if (isOpen(o.cluster.status?.switch)) return state.switch?.failure === undefined;
+  if (endangersSource(state)) return false;
   // The members of a new copy are unreachable until they have started.
   return state.base !== undefined && [undefined, 'MembersUnreachable'].includes(state.trouble?.cause);
 }
+
+/** A feeder of an earlier release crashes such a source as soon as its owner upgrades one member to 3.5. */
+const endangersSource = ({ source }: FeederState): boolean =>
+  source !== undefined && panicsOnAuthStatus(source.version);
 
 function keepService(o: Observed, { pods: [pod] }: StandbyFacts): Verdict | undefined {
   const service = desiredFeederService(clusterName(o), pod?.number ?? 0);

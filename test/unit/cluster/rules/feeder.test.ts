@@ -7,6 +7,7 @@ import { rfc3339 } from '../../../../src/values/time.ts';
 import { later, observationsOfBirth, standbySpec, withFeederPod, withStandby } from '../../../support/copies.ts';
 import { observed, withSpec, withStatus } from '../../../support/observed.ts';
 import { table } from '../../../support/rule-table.ts';
+import { sourceIs } from '../../../support/switching.ts';
 
 const follows = (await observationsOfBirth())('Following');
 const starts = (...steps: string[]) => ({ kind: 'act', reason: 'StartingFeeder', steps }) as const;
@@ -51,6 +52,10 @@ table(feeder, {
   'an upgrade keeps a feeder that has the snapshot': { given: upgraded({ base }) },
   'but not one whose disk is full': {
     given: upgraded({ base, trouble: { cause: 'DiskFull', message: 'Full.' } }),
+    says: replaced,
+  },
+  'nor one whose source has an early patch of 3.4': {
+    given: sourceIs({ version: '3.4.16' })(upgraded({ base })),
     says: replaced,
   },
   'nor one with another key': {
