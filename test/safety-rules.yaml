@@ -896,6 +896,9 @@ test/contract/standby-cutover.test.ts:
   - the fence ends also where a health check admits no new connection
   - a source that answers only over an open connection is not silent
   - a full copy is defragmented before the fence
+test/contract/standby-rights.test.ts:
+  - a cutover copies no change of users that the source has not checked
+  - the oldest voter decides whether the source checks rights behind the fence
 test/contract/standby-source.test.ts:
   - the password of a source goes over https if any of its URLs has https
 test/unit/agent/feed-parts.test.ts:

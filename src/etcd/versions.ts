@@ -127,6 +127,9 @@ export function leaksWatches(version: string): boolean {
   return from === undefined || !isAtLeast(version, from);
 }
 
+/** Earlier versions check no admin rights between raising the alarm CORRUPT and ending it. No patch of 3.4 has the fix. */
+export const checksRightsWhileCorruptFrom = '3.5.36';
+
 /** Both versions must be X.Y.Z. For any other text the answer is false. */
 export function isAtLeast(version: string, floor: string): boolean {
   const [a, b] = [parseVersion(version), parseVersion(floor)];

@@ -152,6 +152,8 @@ export interface SourceState extends Origin {
   /** What the source shows only over HTTP, which its client port does not serve. Absent in earlier releases. */
   readonly unchecked?: readonly ('V2Keys' | 'Quota')[];
   readonly hasAuth: boolean;
+  /** A voter has a version that checks no admin rights behind a fence, or does not answer. Comes with `findings`. */
+  readonly skipsRightsBehindFence?: true;
   /** All URLs have http, and the feeder sends a password. */
   readonly isPasswordPlain?: true;
   /** Those that belong to no fence. */
@@ -241,6 +243,7 @@ export type FeedTrouble =
   | 'PasswordMissing' // the source asks for a user, and there is no Secret, no such key, or an empty one
   | 'LoginRefused' // a wrong password, or a user without the role root
   | 'PermissionDenied' // the user in the certificate lacks the role root
+  | 'UsersUnchecked' // users have changed while the source checked no rights
   | 'SourceRefused' // any other answer
   // The copy
   | 'MembersUnreachable'

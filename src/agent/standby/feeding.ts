@@ -8,6 +8,7 @@ import type { StoredHoldings } from '../history/holdings.ts';
 import { encodeRequest, Requests } from '../history/requests.ts';
 import { Defragmenter } from './defragmenter.ts';
 import type { FedCopy } from './feed-task.ts';
+import { refuseUncheckedChange } from './fence-rights.ts';
 import { hashAt, verdictOf, type Hash } from './hash.ts';
 import type { Members } from './members.ts';
 import type { Reading } from './reading.ts';
@@ -98,7 +99,7 @@ export class Feeding {
     await Promise.race([
       this.#pump(signal),
       repeat(
-        () => this.giveUsers(false),
+        () => this.giveUsers('Routine'),
         (tookMs) => usersMs + tookMs,
       ),
       repeat(() => this.compare(), untilHash, untilHash(0)),
@@ -164,15 +165,16 @@ export class Feeding {
     return (dbSizeInUse > largestBehindFence && this.compared !== undefined) || this.compare();
   }
 
-  /** `isLast`: as for `SourceUsers`. */
-  giveUsers(isLast: boolean): Promise<void> {
+  /** Only `Routine` can miss a recent change. Behind the fence, that change would be refused. */
+  giveUsers(occasion: 'Routine' | 'BeforeFence' | 'BehindFence'): Promise<void> {
     const { users } = this.#tools;
+    const isFenced = occasion === 'BehindFence';
     return this.#turns.users.take(async () => {
-      const known = await users.known(isLast);
+      const known = await users.known(occasion !== 'Routine');
       this.hasUsers = known !== undefined && known === this.#given;
       if (this.hasUsers) return;
-      const wanted = known ?? (await users.read(isLast));
-      if (userChanges(this.#users, wanted).length > 0) await this.#change(wanted);
+      const wanted = known ?? (await users.read(isFenced));
+      if (userChanges(this.#users, wanted).length > 0) await this.#change(wanted, isFenced);
       [this.#given, this.hasUsers] = [wanted, true];
     });
   }
@@ -265,8 +267,9 @@ export class Feeding {
     return [...grants, { kind: 'Leases', leases }];
   }
 
-  async #change(wanted: Users): Promise<void> {
+  async #change(wanted: Users, isFenced: boolean): Promise<void> {
     const { copy, members } = this.#fed;
+    await refuseUncheckedChange(this.#tools.source, this.#users, wanted, isFenced);
     if (hasAuth(wanted) && !copy.members.every(({ clientURL }) => clientURL.startsWith('https:')))
       throw new Trouble(
         'CopyNeedsTLS',

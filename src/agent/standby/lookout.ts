@@ -7,6 +7,7 @@ import { wordsOf } from '../failure.ts';
 import { severalClusters } from './base.ts';
 import type { Answering, FedCopy, FeederState, Finding, SourceState } from './feed-task.ts';
 import { corruptAlarms, readFence } from './fence.ts';
+import { checksRightsBehindFence } from './fence-rights.ts';
 import { differencesAmong, findingsOf } from './findings.ts';
 import { Quota } from './quota.ts';
 import type { SourceLine } from './source-line.ts';
@@ -27,6 +28,7 @@ interface Findings {
   readonly base: string;
   readonly all: readonly Finding[];
   readonly isV2Unchecked?: boolean;
+  readonly checksRights?: boolean;
   readonly hasFailed?: true;
 }
 
@@ -36,6 +38,7 @@ function withFindings(source: SourceState, found: Findings | undefined): SourceS
   return {
     ...source,
     findings: found.all,
+    ...(found.checksRights === false && { skipsRightsBehindFence: true }),
     unchecked: found.isV2Unchecked === true ? ['V2Keys', ...unchecked] : unchecked,
   };
 }
@@ -186,7 +189,8 @@ export class Lookout {
     const found = await findingsOf({ ...given, members: clientURLs, identity: line.identity, get });
     const differences = await this.#differencesFor(base);
     if (differences === undefined) throw new Error('the members of the source have compacted different revisions');
-    return { base, all: [...found, ...differences], isV2Unchecked: canHaveV2 && get === undefined };
+    const checksRights = await checksRightsBehindFence(source, line);
+    return { base, all: [...found, ...differences], checksRights, isV2Unchecked: canHaveV2 && get === undefined };
   }
 
   async #differencesFor(base: string): Promise<readonly Finding[] | undefined> {

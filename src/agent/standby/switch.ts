@@ -119,7 +119,7 @@ export class Switch {
     // All that can take long comes before the outage.
     const before = await source.use((line) => line.call().catchUp());
     await Promise.all([
-      feeding.giveUsers(false),
+      feeding.giveUsers('BeforeFence'),
       bell.until(() => feeding.revision >= before || copying.feeding !== feeding, signal),
     ]);
     feeding.switching(this.#forward.signal);
@@ -127,7 +127,7 @@ export class Switch {
     if (copying.feeding !== feeding) throw notFollowing(copying);
     const revision = await this.#attempt.raise(signal);
     await whileFed(copying, feeding, bell, signal, (fed) => feeding.settle(revision, fed));
-    const [isEqual] = await Promise.all([feeding.compareLast(), feeding.giveUsers(true)]);
+    const [isEqual] = await Promise.all([feeding.compareLast(), feeding.giveUsers('BehindFence')]);
     if (!isEqual) throw new Trouble('SourceRefused', 'The source and the copy have compacted different revisions.');
     signal.throwIfAborted();
     this.#revision = revision;
@@ -173,7 +173,8 @@ export class Switch {
     }
     // A fence does not stop changes of users.
     // Users were equal at the comparison. No cluster accepts writes meanwhile, so a failure here does not hold the takeover back.
-    if (copying.feeding?.hasBegun === true) await unless(late, copying.feeding.giveUsers(true)).catch(() => undefined);
+    if (copying.feeding?.hasBegun === true)
+      await unless(late, copying.feeding.giveUsers('BehindFence')).catch(() => undefined);
   }
 
   /** Undefined if the source does not answer until `late`. */
@@ -257,5 +258,6 @@ const failures: Readonly<Partial<Record<(Trouble | Halt)['why'], SwitchFailure>>
   OtherHistory: 'DataDiffers',
   PasswordChanged: 'UsersDiffer',
   CopyNeedsTLS: 'UsersDiffer',
+  UsersUnchecked: 'UsersDiffer',
   MembersUnreachable: 'MembersFailed',
 };

@@ -99,6 +99,7 @@ test.each<[string, readonly string[], ...Modifier[]]>([
   ],
   ['data that fills the quota', ['CopyFull'], filled(0.99, 0.99), sourceIs({ size: quota })],
   ['data that leaves some room', [], filled(0.92, 0.92), sourceIs({ size: quota })],
+  ['a source that checks no rights behind the fence', [], sourceIs({ hasAuth: true, skipsRightsBehindFence: true })],
   ['a source without HTTP', [], sourceIs({ unchecked: ['V2Keys', 'Quota'] })],
   ['a source that answers only behind one address', [], following([]), oldAre(() => ({ services: [], pods: [] }))],
   [

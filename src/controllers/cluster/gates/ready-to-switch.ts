@@ -1,6 +1,7 @@
 // All that a copy lacks for a switch, each with what to do. The condition ReadyToSwitch has the whole list, and a switch begins only without one.
 import type { FeederState, SourceState } from '../../../agent/standby/feed-task.ts';
 import { fenceRoles } from '../../../etcd/auth.ts';
+import { checksRightsWhileCorruptFrom } from '../../../etcd/versions.ts';
 import { exactBytes } from '../../../values/quantity.ts';
 import { listedShortly, withFullStop } from '../../../values/sentence.ts';
 import { isUnchecked } from '../assess/comparison.ts';
@@ -241,6 +242,14 @@ function sharedAddress(o: Observed): readonly string[] {
   ];
 }
 
+function uncheckedRights({ standby }: Observed): readonly string[] {
+  const { hasAuth, skipsRightsBehindFence } = standby?.state?.source ?? {};
+  if (hasAuth !== true || skipsRightsBehindFence !== true) return [];
+  return [
+    `Behind the fence, any client can change users at the source: a member can have etcd before ${checksRightsWhileCorruptFrom}. No such change is copied. Upgrade the source first, or stop it right after the takeover.`,
+  ];
+}
+
 /** What stops no switch, and is left to the user. */
 export function tasksAfterwards(o: Observed): readonly string[] {
   const kept = answeringPods(o).filter(({ hasPVC }) => !hasPVC);
@@ -257,6 +266,7 @@ export function tasksAfterwards(o: Observed): readonly string[] {
           `The operator cannot stop the source at ${listedShortly(elsewhere.toSorted())}. Stop it right after the takeover.`,
         ]),
     ...uncheckedPassword(o),
+    ...uncheckedRights(o),
     ...(o.standby?.state?.source?.unchecked ?? []).map((what) => uncheckedNotes[what]),
     ...sharedAddress(o),
     ...leftBehind(o),

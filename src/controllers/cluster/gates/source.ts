@@ -37,6 +37,8 @@ const advice: Readonly<Record<FeedTrouble, string>> = {
   PasswordMissing: `Set name and key of ${field('passwordSecret')} to a Secret of this namespace with the password.`,
   LoginRefused: `Correct ${field('username')} or ${field('passwordSecret')}. The user needs the role root.`,
   PermissionDenied: `Name a certificate of a user with the role root in ${field('tlsSecret')}, or set ${field('passwordSecret')}.`,
+  UsersUnchecked:
+    'Check this change at the source. The copy gets it as soon as the source has no alarm CORRUPT: see `etcdctl alarm list`.',
   SourceRefused: 'If this stays, read the log of the source.',
   MembersUnreachable:
     'If this stays, look for a NetworkPolicy: the feeder needs ports 2379 and 2380 of the members, and the members need ports 2390 to 2399 of the feeder.',
