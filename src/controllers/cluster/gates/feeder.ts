@@ -8,7 +8,7 @@ import { milliseconds } from '../../../values/time.ts';
 import type { PodVariants } from '../../agent-pod.ts';
 import { isLate, troubleOfWait } from '../../agent-state.ts';
 import { clusterName } from '../assess/identity.ts';
-import { copyMembers, isCopy, isSwitching } from '../assess/standby.ts';
+import { copyMembers, delayOf, isCopy, isSwitching } from '../assess/standby.ts';
 import { isHibernated } from '../assess/wanted.ts';
 import { desiredFeederService, feederPods } from '../desired/feeder.ts';
 import { feederName } from '../desired/names.ts';
@@ -124,17 +124,24 @@ function whyReplaced(o: Observed, pod: FeederPod, wanted: PodVariants): string |
 }
 
 /**
- * The feeder works, and has what its successor would lack: the snapshot that the members are restored from, or the connection to a fenced
+ * The feeder works, and has what its successor would lack: the snapshot that the members are restored from, the writes since, or the connection to a fenced
  * source. So another image, as after an upgrade of the operator, waits.
  */
 function isIrreplaceable(o: Observed): boolean {
   const state = o.standby?.state;
   if (state === undefined || state.halt !== undefined) return false;
   if (isOpen(o.cluster.status?.switch)) return state.switch?.failure === undefined;
-  if (endangersSource(state)) return false;
-  // The members of a new copy are unreachable until they have started.
-  return state.base !== undefined && [undefined, 'MembersUnreachable'].includes(state.trouble?.cause);
+  return !endangersSource(state) && hasUnfedData(state, delayOf(o));
 }
+
+function hasUnfedData({ base, trouble }: FeederState, delayMs = Infinity): boolean {
+  // The members of a new copy are unreachable until they have started.
+  if (base !== undefined) return [undefined, 'MembersUnreachable'].includes(trouble?.cause);
+  return trouble === undefined && delayMs > caughtUpMs;
+}
+
+/** The source has possibly compacted older writes, so only the spool of this feeder has them. */
+const caughtUpMs = 10_000;
 
 /** A feeder of an earlier release crashes such a source as soon as its owner upgrades one member to 3.5. */
 const endangersSource = ({ source }: FeederState): boolean =>

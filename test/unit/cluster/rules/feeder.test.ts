@@ -50,6 +50,9 @@ table(feeder, {
   },
   'an upgrade replaces a feeder whose members follow': { given: upgraded({}), says: replaced },
   'an upgrade keeps a feeder that has the snapshot': { given: upgraded({ base }) },
+  'and one whose members still catch up': {
+    given: upgraded({ copy: { base: 'base', members: [], hasUsers: true, completeTime: '2000-01-01T00:00:00Z' } }),
+  },
   'but not one whose disk is full': {
     given: upgraded({ base, trouble: { cause: 'DiskFull', message: 'Full.' } }),
     says: replaced,
