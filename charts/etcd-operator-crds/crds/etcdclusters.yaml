@@ -2769,7 +2769,7 @@ spec:
                       description: The newest 16 times in which a restore needs a revision instead of a time.
                       x-kubernetes-list-type: atomic
                       items:
-                        description: A time in which the recorder was more than 5 s behind.
+                        description: A time in which the recorder was more than 5 s behind, or had a wrong clock.
                         type: object
                         properties:
                           from:
@@ -2783,6 +2783,31 @@ spec:
                         required:
                           - from
                           - until
+                    newerVersions:
+                      type: array
+                      maxItems: 16
+                      description: "After a downgrade: the newest 16 times that only a newer version of etcd can restore."
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A time whose snapshots the current version of etcd cannot read.
+                        type: object
+                        properties:
+                          from:
+                            type: string
+                            format: date-time
+                            description: Its beginning.
+                          until:
+                            type: string
+                            format: date-time
+                            description: Its end.
+                          version:
+                            type: string
+                            maxLength: 32
+                            description: The oldest minor version that can restore it, such as 3.6.
+                        required:
+                          - from
+                          - until
+                          - version
                     oldestBase:
                       type: string
                       maxLength: 1024

@@ -188,6 +188,7 @@ function timesToTry({ states, now }: SimulatedBackup): readonly number[] {
   return [...regular, ...states.flatMap(({ since }) => [since - 500, since + 500]), now];
 }
 
+/** For a longer search: SEED=2 RUNS=2000 npx jest recovery-windows */
 const settings = {
   includeErrorInReport: true,
   seed: Number(process.env['SEED'] ?? 1),
