@@ -61,14 +61,22 @@ spec:
               containerPort: 8080
             - name: health
               containerPort: 8081
+          # On a node without free CPU, the start takes minutes. This allows at least ten.
+          startupProbe:
+            httpGet:
+              path: /healthz
+              port: health
+            periodSeconds: 2
+            timeoutSeconds: 15
+            failureThreshold: 300
+          # Five minutes: a restart does not help on a slow node, and other replicas take over from one that hangs.
           livenessProbe:
             httpGet:
               path: /healthz
               port: health
-            initialDelaySeconds: 10
-            periodSeconds: 10
-            timeoutSeconds: 5
-            failureThreshold: 6
+            periodSeconds: 15
+            timeoutSeconds: 15
+            failureThreshold: 20
           readinessProbe:
             httpGet:
               path: /readyz

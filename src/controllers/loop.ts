@@ -78,8 +78,24 @@ export interface Loop extends Controller {
   readonly size: () => number;
 }
 
-/** Longer than all deadlines of a pass together. */
+/** Twice the longest deadline of one call, which is that of a hash. */
 const stuckAfterMs = 120_000;
+
+/** By key: what each running pass has spent so far. */
+type RunningPasses = Map<string, Spending>;
+
+/**
+ * Names a pass in which no call has ended for too long. The total time of a pass does not count: a slow member or a slow node prolongs
+ * it, and a restart of the operator helps with neither.
+ */
+function stuckPass(subject: LoopOptions['subject'], passes: RunningPasses): string | undefined {
+  for (const [key, { progressAt }] of passes) {
+    const idleMs = monotonicClock.now() - progressAt;
+    if (idleMs >= stuckAfterMs)
+      return `the pass over ${subject} ${key} has made no progress for ${String(Math.round(idleMs / 1000))} s`;
+  }
+  return undefined;
+}
 
 /** Time between two checks of a namespace in which another operator works. */
 const elsewhereMs = 15_000;
@@ -114,9 +130,13 @@ async function placeOf(
 
 const usual = (): Priority => 'usual';
 
-function queueOf({ kube, worksIn, log, metrics }: ControllerOptions, options: LoopOptions, parked: ParkedKeys): Queue {
+function queueOf(
+  { kube, worksIn, log, metrics }: ControllerOptions,
+  options: LoopOptions,
+  parked: ParkedKeys,
+  spent: RunningPasses,
+): Queue {
   const { subject, onRefused, pass, workers = 4, backOff, priorityOf = usual } = options;
-  const spent = new Map<string, Spending>();
   const exists = async (key: string, refusal: Error): Promise<boolean> =>
     (await onRefused?.(key, refusal)) ?? !parked.isDeleted(key);
   async function run(key: string): Promise<void> {
@@ -164,7 +184,8 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop
   };
   const isUrgent = (key: string): boolean => options.priorityOf?.(key) === 'urgent';
   const parked = new ParkedKeys({ shares, clock: monotonicClock, enqueue, isUrgent, onLeft });
-  const queue = queueOf(shared, options, parked);
+  const passes: RunningPasses = new Map();
+  const queue = queueOf(shared, options, parked, passes);
   const watcher = new Watcher({
     kube,
     clock: monotonicClock,
@@ -184,11 +205,7 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop
     later: (key, ms) => queue.later(key, ms),
     size: () => queue.size(),
     isWatching: () => watcher.alive(),
-    stuck() {
-      const oldest = queue.oldestPass();
-      if (oldest === undefined || oldest.ms < stuckAfterMs) return undefined;
-      return `the pass over ${subject} ${oldest.key} has been running for ${String(Math.round(oldest.ms / 1000))} s`;
-    },
+    stuck: () => stuckPass(subject, passes),
     denied: () => watcher.denied(),
     async stop() {
       stopping.abort();

@@ -99,11 +99,6 @@ export class Queue {
     return this.#entries.size;
   }
 
-  /** The oldest running pass. If it is too old, a worker hangs. */
-  oldestPass(): { readonly key: string; readonly ms: number } | undefined {
-    return oldest(this.#entries, this.#clock.now());
-  }
-
   /** Starts no more passes, fires the signal of the running ones, and resolves when they have ended. */
   async stop(): Promise<void> {
     this.#stopping.abort();
@@ -184,12 +179,4 @@ export class Queue {
 
 function newEntry(): Entry {
   return { failures: 0, notBefore: 0, due: undefined, startedAt: undefined, cancelTimer: undefined };
-}
-
-function oldest(entries: ReadonlyMap<string, Entry>, now: number): { key: string; ms: number } | undefined {
-  let found: { key: string; ms: number } | undefined;
-  for (const [key, { startedAt }] of entries) {
-    if (startedAt !== undefined && now - startedAt >= (found?.ms ?? 0)) found = { key, ms: now - startedAt };
-  }
-  return found;
 }

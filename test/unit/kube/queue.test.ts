@@ -175,15 +175,13 @@ describe('the queue', () => {
     expect(keys()).toEqual(['a', 'b']);
   });
 
-  test('tells how long a pass waited and ran, and which runs longest', async () => {
+  test('tells how long a pass waited and ran', async () => {
     const queue = start({ workers: () => 1 });
-    expect(queue.oldestPass()).toBeUndefined();
     queue.enqueue('a');
     await settle();
     await clock.advance(100);
     queue.enqueue('b');
     await clock.advance(400);
-    expect(queue.oldestPass()).toEqual({ key: 'a', ms: 500 });
     passes[0]?.end();
     await settle();
     await clock.advance(50);
