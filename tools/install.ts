@@ -16,6 +16,8 @@ export interface Installation {
   readonly image: string;
   /** Where etcd's images come from, when not from their public repository. */
   readonly etcdRepository?: string | undefined;
+  /** The image of the agents, when not that of the operator. */
+  readonly agentImage?: string | undefined;
   /** Those of another version, when not those of this checkout. */
   readonly manifests?: string;
   readonly report: (line: string) => void;
@@ -43,14 +45,16 @@ export function operatorObjects(manifests: string = join(checkout, 'manifests'))
 
 export function withImages(
   object: Installed,
-  { image, etcdRepository }: Pick<Installation, 'image' | 'etcdRepository'>,
+  { image, etcdRepository, agentImage }: Pick<Installation, 'image' | 'etcdRepository' | 'agentImage'>,
 ): Document {
   const document = new Document(object);
   if (object.kind !== 'Deployment') return document;
   document.setIn([...container, 'image'], image);
-  if (etcdRepository !== undefined) {
-    document.setIn([...container, 'args'], [`--etcd-image-repository=${etcdRepository}`]);
-  }
+  const args = [
+    ...(etcdRepository === undefined ? [] : [`--etcd-image-repository=${etcdRepository}`]),
+    ...(agentImage === undefined ? [] : [`--agent-image=${agentImage}`]),
+  ];
+  if (args.length > 0) document.setIn([...container, 'args'], args);
   return document;
 }
 

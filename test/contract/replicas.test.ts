@@ -1,5 +1,5 @@
 /**
- * Replicas as processes on a real kube-apiserver, while their clusters are edited all the time: an upgrade from the previous release, a
+ * Replicas as processes on a real kube-apiserver, while their clusters are edited all the time: an upgrade from the first release, a
  * kill, a cut, and a rollback. Each replica reaches the server through a door of its own, which notes each write that it tries.
  *
  * @level full
@@ -168,7 +168,7 @@ async function work(...names: readonly string[]): Promise<void> {
   });
 }
 
-test('new replicas are ready beside the previous release, which goes on alone', async () => {
+test('new replicas are ready beside the first release, which goes on alone', async () => {
   await start('old', earlier);
   await work('old');
   for (const name of ['a', 'b', 'c']) await start(name);
@@ -187,7 +187,7 @@ test('after its end they share the namespaces, and the metrics of a cluster come
     expect(await replica(name).page('/explain?cluster=team-0/etcd')).toContain('Paused');
 });
 
-test('the previous release waits beside them, also when one is killed', async () => {
+test('the first release waits beside them, also when one is killed', async () => {
   await start('back', earlier);
   replica('a').process.kill('SIGKILL');
   await work('b', 'c');
@@ -201,7 +201,7 @@ test('one that is cut off tries no write after another has begun, and has no met
   await work('b', 'c');
 });
 
-test('after a rollback, the previous release has all namespaces', async () => {
+test('after a rollback, the first release has all namespaces', async () => {
   await end('b');
   await work('c');
   await end('c');

@@ -1,4 +1,4 @@
-// `helm upgrade` from the chart of the previous release, under a writer: with both strategies of a Deployment, and with CRDs that Helm
+// `helm upgrade` from the chart of the first release, under a writer: with both strategies of a Deployment, and with CRDs that Helm
 // upgrades, that a person applies later, or that the operator is not allowed to read.
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

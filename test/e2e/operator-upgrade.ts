@@ -1,25 +1,27 @@
-// The previous release creates clusters, certificates, users, a schedule and snapshots. This version takes over under a writer, with CRDs
+// The first release creates clusters, certificates, users, a schedule and snapshots. This version takes over under a writer, with CRDs
 // and roles, and all of that works on. No member restarts, unless the changelog says so.
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { labels } from '../../src/crd/labels.ts';
-import { checkout } from '../../tools/build/catalog.mjs';
-import { buildEarlier, earlierVersion } from '../support/e2e/earlier.ts';
+import { buildEarlier } from '../support/e2e/earlier.ts';
 import { applyCluster, getCluster, settled, type Wish } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { promise } from '../support/e2e/failures.ts';
 import { etcdSnapshots, etcdSnapshotSchedules, pods, secrets } from '../support/e2e/kinds.ts';
 import { memberPods, namesOf } from '../support/e2e/members.ts';
-import { install, lastDump, replicas } from '../support/e2e/operator.ts';
+import {
+  changed,
+  installEarlier,
+  noneRestarted,
+  observedAgain,
+  replaceOperator,
+  startsOf,
+  type Facts,
+} from '../support/e2e/operator-upgrades.ts';
 import { createSecret } from '../support/e2e/s3.ts';
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
 import { createClaim, hasAll, savedUnder, volume } from '../support/e2e/snapshots.ts';
 import { servedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter, type Write } from '../support/e2e/writer.ts';
-
-/** What the changelog says of a version whose Pods differ from those of the previous release. */
-const announcement = 'All members restart once';
 
 const tls = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;
 const login = '--user=shop:first-password';
@@ -45,52 +47,30 @@ const names = Object.keys(clusters);
 
 export const operatorUpgrade: Scenario = {
   name: 'operator-upgrade',
-  level: 'core',
+  level: 'full',
   lane: 'operator',
   onlyLocal: true,
   prepare: buildEarlier,
   run: async (trial) => {
-    await installEarlier(trial);
+    await installEarlier(trial, 'first-release');
     await createClusters(trial);
     // Before the first snapshot: the Secret of an agent ends with its work.
-    const [starts, stored] = [await startsOf(trial), await storedOf(trial)];
+    const [starts, stored] = [await startsOf(trial, names), await storedOf(trial)];
     await createSchedule(trial);
     const writer = await startWriter(trial, 'etcd', { secret: 'etcd-user-robot' });
     const [written] = await Promise.all([savedUnder(writer, trial), scheduleRuns(trial, [])]);
 
     await replaceOperator(trial);
     const snapshots = namesOf(await scheduled(trial));
-    for (const name of names) {
-      await until(`the new operator to look at ${name}`, async () => ({ is: await lastDump(trial, name) }));
-      await settled(trial, name);
-    }
+    await observedAgain(trial, names);
+    for (const name of names) await settled(trial, name);
     await Promise.all([hasAll(trial, 'etcd', written, login), snapshotOpens(trial, written)]);
-    const restarted = changed(starts, await startsOf(trial));
-    promise(restarted === '' || (await isAnnounced()), `members restarted: ${restarted}`);
+    await noneRestarted(starts, await startsOf(trial, names));
     await Promise.all([volumeOpens(trial), scheduleRuns(trial, snapshots), servedThroughout(writer, 3)]);
     const others = changed(stored, await storedOf(trial));
     promise(others === '', `the new operator changed ${others}`);
   },
 };
-
-async function installEarlier(trial: Trial): Promise<void> {
-  const { local } = trial;
-  promise(local !== undefined, 'the nodes are not ours');
-  const earlier = await earlierVersion((line) => trial.tell(line));
-  await Promise.all(earlier.archives.map((archive) => local.loadImage(archive)));
-  trial.atEnd(() => install(trial));
-  await replaceOperator(trial, earlier);
-}
-
-/** A replica that is being deleted can still lead, and would do the work that is expected of the other version. */
-async function replaceOperator(trial: Trial, another?: Parameters<typeof install>[1]): Promise<void> {
-  const old = await replicas(trial);
-  await install(trial, another);
-  await until('the replaced operator to end', async () => {
-    const left = (await replicas(trial)).filter((name) => old.includes(name));
-    return left.length === 0 ? { is: true } : { seen: left.join(', ') };
-  });
-}
 
 async function createClusters(trial: Trial): Promise<void> {
   await createClaim(trial);
@@ -142,23 +122,6 @@ async function volumeOpens(trial: Trial): Promise<void> {
   await settled(trial, 'plain');
 }
 
-/** By what a failure calls them. The values stay out of failures, because some are private keys. */
-type Facts = ReadonlyMap<string, string>;
-
-const changed = (before: Facts, after: Facts): string =>
-  [...before.keys()].filter((name) => after.get(name) !== before.get(name)).join(', ');
-
-/** Another Pod, or another start of a container, changes them. */
-async function startsOf(trial: Trial): Promise<Facts> {
-  const members = await Promise.all(names.map((name) => memberPods(trial, name)));
-  return new Map(
-    members.flat().map(({ metadata: { name, uid, deletionTimestamp }, status }) => {
-      const restarts = status?.containerStatuses?.map(({ restartCount }) => restartCount);
-      return [name, JSON.stringify([uid, deletionTimestamp, restarts])];
-    }),
-  );
-}
-
 /** What stays the same even if members restart. */
 async function storedOf(trial: Trial): Promise<Facts> {
   const facts = new Map<string, string>();
@@ -173,9 +136,4 @@ async function storedOf(trial: Trial): Promise<Facts> {
     facts.set(`status.auth.enabled of ${name}`, String(status?.auth?.enabled));
   }
   return facts;
-}
-
-async function isAnnounced(): Promise<boolean> {
-  const [, unreleased = ''] = (await readFile(join(checkout, 'CHANGELOG.md'), 'utf8')).split(/^## /m);
-  return unreleased.includes(announcement);
 }

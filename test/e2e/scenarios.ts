@@ -29,6 +29,7 @@ import { operatorKilled, operatorKilledOften } from './operator-killed.ts';
 import { operatorReplicas } from './operator-replicas.ts';
 import { operatorSettings } from './operator-settings.ts';
 import { operatorUpgrade } from './operator-upgrade.ts';
+import { upgradeDuringRestore, upgradeWithAgents, upgradeWithOldAgents } from './operator-upgrade-agents.ts';
 import { orphaned } from './orphaned.ts';
 import { passwordOnly, passwordOnlyChange } from './password-only.ts';
 import { paused } from './paused.ts';
@@ -167,6 +168,9 @@ export const scenarios: readonly Scenario[] = [
   operatorFrozen,
   operatorSettings,
   operatorUpgrade,
+  upgradeWithAgents,
+  upgradeWithOldAgents,
+  upgradeDuringRestore,
   ...helmUpgrades,
   helmUmbrella,
   releaseFiles,

@@ -1,4 +1,4 @@
-// The previous release as its users have it: built from its commit, by its own tools, with its own lockfile and its default version of
+// An earlier release as its users have it: built from its commit, by its own tools, with its own lockfile and its default version of
 // etcd. The cache folder keeps the result, because a commit never changes.
 import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
@@ -19,10 +19,16 @@ export interface EarlierVersion {
   readonly manifests: string;
 }
 
-const image = 'etcdoperator.dev/etcd-operator:earlier';
+/** A key of tools/versions.json. */
+export type PinnedRelease = 'first-release' | 'previous-release';
 
-export async function earlierVersion(report: Report): Promise<EarlierVersion> {
-  const folder = await buildEarlier(report);
+export async function earlierVersion(
+  report: Report,
+  release: PinnedRelease = 'first-release',
+): Promise<EarlierVersion> {
+  const folder = await buildEarlier(report, release);
+  // Not the tag of this checkout, so the agents of each operator run the image of that operator.
+  const image = `etcdoperator.dev/etcd-operator:${release}`;
   const operator = await writeOperator(image, async (target) => {
     await cp(join(folder, 'bundle'), target, { recursive: true });
     return [];
@@ -30,17 +36,17 @@ export async function earlierVersion(report: Report): Promise<EarlierVersion> {
   return { image, archives: [operator, join(folder, 'etcd.tar')], manifests: join(folder, 'manifests') };
 }
 
-/** Writes the chart of the previous release below this folder. Resolves to the folder of the chart. */
+/** Writes the chart of the first release below this folder. Resolves to the folder of the chart. */
 export async function earlierChart(folder: string): Promise<string> {
-  const commit = await commitOf(versions['previous-release']);
+  const commit = await commitOf(versions['first-release']);
   await exec('git', ['archive', `--output=${join(folder, 'charts.tar')}`, commit, 'charts'], { cwd: checkout });
   await exec('tar', ['--extract', '--file=charts.tar'], { cwd: folder });
   return join(folder, 'charts/etcd-operator');
 }
 
 /** The slow part. Resolves to its folder in the cache. */
-export async function buildEarlier(report: Report): Promise<string> {
-  const commit = await commitOf(versions['previous-release']);
+export async function buildEarlier(report: Report, release: PinnedRelease = 'first-release'): Promise<string> {
+  const commit = await commitOf(versions[release]);
   const folder = join(cacheFolder(), 'earlier', `release-${commit.slice(0, 12)}`);
   if (!existsSync(folder)) await build(commit, folder, report);
   await keepNewest(folder);
@@ -52,7 +58,7 @@ async function commitOf(release: string): Promise<string> {
     return (await exec('git', ['rev-parse', '--verify', `${release}^{commit}`], { cwd: checkout })).trim();
   } catch (error) {
     const advice = 'In a shallow clone, run `git fetch --unshallow --tags`.';
-    throw new Error(`Git does not find the previous release ${release} here. ${advice}`, { cause: error });
+    throw new Error(`Git does not find the release ${release} here. ${advice}`, { cause: error });
   }
 }
 
@@ -63,7 +69,7 @@ const writeEtcdImage = `
   await rename((await ensureImage('etcd-3.6', console.log)).archive, 'built/etcd.tar');`;
 
 async function build(commit: string, folder: string, report: Report): Promise<void> {
-  report(`building the previous release ${commit.slice(0, 8)} and its etcd, once`);
+  report(`building the release ${commit.slice(0, 8)} and its etcd, once`);
   await mkdir(dirname(folder), { recursive: true });
   const sources = await mkdtemp(`${folder}.tmp-`);
   // In our cache folder, its tools would remove builds of this checkout.
@@ -84,9 +90,13 @@ async function build(commit: string, folder: string, report: Report): Promise<vo
   }
 }
 
+/** The other devDependencies can go into the bundle: the clients of the stores are among them. */
+const onlyForChecks = /jest|^(oxlint|prettier|typescript|marked|@types\/|@bufbuild\/(buf|protoc-gen-es)$)/;
+
 /** npm then installs the bundler and what goes into the bundle, as the lockfile pins them: no tools for tests, and no copy of Node. */
 async function askOnlyForBundled(file: string): Promise<void> {
   const all: Record<string, Record<string, string>> = JSON.parse(await readFile(file, 'utf8'));
-  const dependencies = { ...all['dependencies'], esbuild: all['devDependencies']?.['esbuild'] };
+  const bundled = Object.entries(all['devDependencies'] ?? {}).filter(([name]) => !onlyForChecks.test(name));
+  const dependencies = { ...all['dependencies'], ...Object.fromEntries(bundled) };
   await writeFile(file, JSON.stringify({ ...all, dependencies, devDependencies: {}, optionalDependencies: {} }));
 }

@@ -7,9 +7,9 @@ import { etcdctl } from './etcdctl.ts';
 import { promise } from './failures.ts';
 import { etcdOperations } from './kinds.ts';
 import type { Trial } from './scenario.ts';
-import { hasAll } from './snapshots.ts';
+import { hasAll, volume } from './snapshots.ts';
 import { until } from './wait.ts';
-import type { TimedWrite } from './writer.ts';
+import type { TimedWrite, Write, Writer } from './writer.ts';
 
 /** The writer is the user `client`. A person logs in as `admin`. */
 export const secure: Wish = {
@@ -86,7 +86,39 @@ export async function putAsAdmin(trial: Trial, key: string, value: string): Prom
   return String(JSON.parse(await admin(trial, 'etcd', 'put', key, value, '-wjson')).header.revision);
 }
 
+/** A point in time of the continuous backup of `etcd`, on the volume for snapshots. */
+export const pointInTime = ({ namespace }: Trial, time: number): Restore => ({
+  source: 'Location',
+  location: { destination: volume, cluster: { namespace, name: 'etcd' } },
+  target: 'Time',
+  time: new Date(time).toISOString(),
+});
+
+/** Returns a point in time and the writes before it. A later write to the key `mistake` shows a restore that goes too far. */
+export async function timeBeforeMistake(trial: Trial, writer: Writer) {
+  const written = await writer.acknowledged();
+  // A write has the time at which the recorder received it.
+  await recorded(trial);
+  const time = Date.now();
+  await writer.writes(20);
+  await putAsAdmin(trial, 'mistake', 'made');
+  await recorded(trial);
+  return { time, written };
+}
+
+/** The cluster has these writes, and lacks the mistake of `timeBeforeMistake`. */
+export async function isBeforeMistake(trial: Trial, cluster: string, written: readonly Write[]): Promise<void> {
+  await hasAll(trial, cluster, written, login);
+  const found = await admin(trial, cluster, 'get', 'mistake', '--print-value-only');
+  promise(found === '', `${cluster} has a write from after the point in time`);
+}
+
 export async function restoreInPlace(trial: Trial, restore: Restore): Promise<void> {
+  await restoreSucceeds(trial, await askForRestore(trial, restore));
+}
+
+/** Resolves to the name of the operation. */
+export async function askForRestore(trial: Trial, restore: Restore): Promise<string> {
   const { api, namespace } = trial;
   const { clusterID = '' } = (await getCluster(trial, 'etcd')).status ?? {};
   const name = `restore-${clusterID}`;
@@ -95,6 +127,11 @@ export async function restoreInPlace(trial: Trial, restore: Restore): Promise<vo
     spec: { clusterName: 'etcd', type: 'Restore', clusterID, restore },
   };
   await api.create(etcdOperations, object);
+  return name;
+}
+
+export async function restoreSucceeds(trial: Trial, name: string): Promise<void> {
+  const { api, namespace } = trial;
   const { result, message = '' } = await until('the restore in place to end', async () => {
     const { status } = await api.get(etcdOperations, { namespace, name });
     return status?.result === undefined ? { seen: status?.message ?? 'no status yet' } : { is: status };

@@ -17,12 +17,15 @@ const operator = { namespace: operatorNamespace, name: 'etcd-operator' };
 const operatorPods = { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' };
 
 /** Installs another operator on the local cluster. Without one: that of this checkout, which the other scenarios test. */
-export async function install(trial: Trial, another?: Pick<Installation, 'image' | 'manifests'>): Promise<void> {
+export async function install(
+  trial: Trial,
+  another?: Partial<Pick<Installation, 'image' | 'manifests' | 'agentImage'>>,
+): Promise<void> {
   const { local } = trial;
   promise(local !== undefined, 'the nodes are not ours');
-  const which = another ?? { image: await imageReference('operator') };
   await installOperator({
-    ...which,
+    image: await imageReference('operator'),
+    ...another,
     kubectl: (args, options) => local.kubectl(args, options),
     report: (line) => trial.tell(line),
   });

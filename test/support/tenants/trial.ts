@@ -12,6 +12,7 @@ import { namespaces, secrets } from '../e2e/kinds.ts';
 import { makeNamespace } from '../e2e/namespace.ts';
 import type { Trial } from '../e2e/scenario.ts';
 import { until } from '../e2e/wait.ts';
+import { startWriter, type Writer } from '../e2e/writer.ts';
 import { answerOf, type Asked, type Etcdctl } from './answer.ts';
 
 export interface At {
@@ -64,6 +65,15 @@ export async function secretAt({ api }: Trial, at: At): Promise<Values> {
 
 export const secretOfUser = (trial: Trial, { namespace, name }: At): Promise<Values> =>
   secretAt(trial, { namespace, name: `${name}-etcd` });
+
+/** Starts a writer with a new EtcdUser that has a password. Each of its clients connects and logs in once, as an application does. */
+export async function startPasswordWriter(trial: Trial): Promise<Writer> {
+  const at = { namespace: trial.namespace, name: 'shop' };
+  await applyUser(trial, at, { login: 'Password', permissions: [{ access: 'ReadWrite', prefix: '/writer/' }] });
+  await untilUser(trial, at);
+  const { username = '', password = '' } = await secretOfUser(trial, at);
+  return startWriter(trial, 'etcd', { secret: 'shop-etcd', user: `${username}:${password}`, connect: 'once' });
+}
 
 async function folderOf(trial: Trial): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'tenant-'));
