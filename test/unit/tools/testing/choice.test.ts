@@ -69,6 +69,7 @@ describe('npm test', () => {
       'upgrade-one-down',
       'volumes-grow',
       'volumes-move',
+      'upgrade-and-restore',
       'database-too-small',
       'zones',
       'member-stopped',
