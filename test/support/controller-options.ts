@@ -1,11 +1,11 @@
-// What a controller needs in a test of its loop: an empty API server, all rights, and no log.
+// What a controller needs in a test of its loop: all rights and no log.
 import type { ControllerOptions } from '../../src/controllers/loop.ts';
+import type { Kube } from '../../src/kube/kube.ts';
 import { createLog } from '../../src/process/log.ts';
 import { createMetrics } from '../../src/process/metrics.ts';
 import { FakeKube } from './fake-kube.ts';
 
-export function controllerOptions(): ControllerOptions {
-  const kube = new FakeKube();
+export function controllerOptions(kube: Kube = new FakeKube()): ControllerOptions {
   return {
     kube,
     writer: kube,

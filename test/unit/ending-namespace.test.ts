@@ -5,7 +5,7 @@ import { startLoop } from '../../src/controllers/loop.ts';
 import { etcdSnapshots } from '../../src/crd/kinds.ts';
 import { KubeError } from '../../src/errors.ts';
 import { claims, namespaces, pods } from '../../src/kube/objects.ts';
-import { createMetrics } from '../../src/process/metrics.ts';
+import { controllerOptions } from '../support/controller-options.ts';
 import { FakeKube } from '../support/fake-kube.ts';
 import { settled } from '../support/lifecycle.ts';
 import { at, Ground, Operator } from '../support/loop.ts';
@@ -77,14 +77,8 @@ test('such a refusal is no failed pass in the log', async () => {
   };
   const loop = startLoop(
     {
-      kube,
-      writer: kube,
-      namespaces: [],
-      worksIn: () => Promise.resolve(true),
-      mayWrite: () => undefined,
-      events: { record: () => undefined, flush: () => Promise.resolve() },
+      ...controllerOptions(kube),
       log: pino({ level: 'warn' }, { write }),
-      metrics: createMetrics(),
     },
     {
       subject: 'snapshot',

@@ -8,9 +8,8 @@ import { KubeError } from '../../../src/errors.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import { configMaps } from '../../../src/kube/objects.ts';
 import { Pressure } from '../../../src/kube/pressure.ts';
-import { createLog } from '../../../src/process/log.ts';
-import { createMetrics } from '../../../src/process/metrics.ts';
 import { exampleSpec, settings } from '../desired/example.ts';
+import { controllerOptions } from '../../support/controller-options.ts';
 import { agents } from '../../support/agents.ts';
 import { FakeClock, settle } from '../../support/fake-clock.ts';
 import { FakeEtcd } from '../../support/fake-etcd.ts';
@@ -42,17 +41,11 @@ async function fleetOf(statuses: Statuses, pressure = new Pressure(new FakeClock
     watch: (kind, options) => server.watch(kind, options),
   };
   const controller = startClusters({
+    ...controllerOptions(kube),
     kube: { ...kube, pressure },
-    writer: kube,
     etcd: new FakeEtcd(),
     settings,
     agents,
-    namespaces: [],
-    worksIn: () => Promise.resolve(true),
-    mayWrite: () => undefined,
-    events: { record: () => undefined, flush: () => Promise.resolve() },
-    log: createLog('silent'),
-    metrics: createMetrics(),
   });
   return {
     others,

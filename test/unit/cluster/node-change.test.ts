@@ -2,8 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { startClusters } from '../../../src/controllers/cluster/controller.ts';
 import { nodes } from '../../../src/kube/objects.ts';
-import { createLog } from '../../../src/process/log.ts';
-import { createMetrics } from '../../../src/process/metrics.ts';
+import { controllerOptions } from '../../support/controller-options.ts';
 import { agents } from '../../support/agents.ts';
 import { settle } from '../../support/fake-clock.ts';
 import { untilSettled } from '../../support/loop-end.ts';
@@ -17,17 +16,10 @@ test('a node that is cordoned right after a read is in the next observation', as
   ground.now = Date.now();
   const { kube, etcd } = ground;
   const controller = startClusters({
-    kube,
-    writer: kube,
+    ...controllerOptions(kube),
     etcd,
     settings,
     agents,
-    namespaces: [],
-    worksIn: () => Promise.resolve(true),
-    mayWrite: () => undefined,
-    events: { record: () => undefined, flush: () => Promise.resolve() },
-    log: createLog('silent'),
-    metrics: createMetrics(),
   });
   await using _ = { [Symbol.asyncDispose]: () => controller.stop() };
   const seen = async () => {

@@ -15,9 +15,8 @@ import { missingNote } from '../../../src/crd/origin.ts';
 import { KubeError } from '../../../src/errors.ts';
 import type { Kube } from '../../../src/kube/kube.ts';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
-import { createLog } from '../../../src/process/log.ts';
-import { createMetrics } from '../../../src/process/metrics.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
+import { controllerOptions } from '../../support/controller-options.ts';
 import { agents } from '../../support/agents.ts';
 import { Certificates, tlsSpec, withCertificates } from '../../support/certificates.ts';
 import { settle } from '../../support/fake-clock.ts';
@@ -57,16 +56,7 @@ async function start(ground: AnyGround, ...starts: readonly ((options: Controlle
     get: (kind, name) => ground.kube.get(kind, name).finally(() => count('get', kind)),
     list: (kind, scope) => ground.kube.list(kind, scope).finally(() => count('list', kind)),
   };
-  const options: ControllerOptions = {
-    kube,
-    writer: kube,
-    namespaces: [],
-    worksIn: () => Promise.resolve(true),
-    mayWrite: () => undefined,
-    events: { record: () => undefined, flush: () => Promise.resolve() },
-    log: createLog('silent'),
-    metrics: createMetrics(),
-  };
+  const options = controllerOptions(kube);
   controllers = starts.map((each) => each(options));
   await wait(ground, 60);
 }
