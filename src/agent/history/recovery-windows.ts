@@ -4,7 +4,7 @@ import { clockSlackMs } from '../../values/time.ts';
 import { observedIn, type ClockPeriod } from './clock-periods.ts';
 import type { Span } from './names.ts';
 import { maxSegmentDistanceMs } from './runs.ts';
-import { difference, gapsIn, intersection, overlap, union, widen } from './spans.ts';
+import { contains, difference, gapsIn, intersection, overlap, union, widen } from './spans.ts';
 import { firstTimeOf, type Stretch } from './stretches.ts';
 
 /** Each time in the span can be restored from this stretch. */
@@ -19,6 +19,7 @@ export const recoveryWindows = (all: readonly Stretch[]): readonly RecoveryWindo
   all.flatMap((stretch, at) => {
     const further = all.slice(at + 1).filter(({ timeline }) => timeline === stretch.timeline);
     if (further.some((other) => isClockBehind(stretch, other))) return [];
+    const siblings = all.filter((other) => other !== stretch && other.timeline === stretch.timeline);
     const otherTimelines = all.map(({ timeline }) => timeline).filter((timeline) => timeline !== stretch.timeline);
     const observedFurther = further.flatMap(({ periods }) => observedIn(periods));
     const observedByAny = union(all.flatMap(({ periods }) => observedIn(periods)));
@@ -29,7 +30,13 @@ export const recoveryWindows = (all: readonly Stretch[]): readonly RecoveryWindo
       };
       const observedLater = [...observedIn(stretch.periods.slice(period + 1)), ...observedFurther];
       const covered = intersection(coveredBy(own, observedLater, observedByAny), [bounds]);
-      const doubtful = [...own.late, ...shownTwice(own, stretch.periods), ...observedFurther, ...otherTimelines];
+      const doubtful = [
+        ...own.late,
+        ...shownTwice(own, stretch.periods),
+        ...seenEarlier(own, siblings),
+        ...observedFurther,
+        ...otherTimelines,
+      ];
       return difference(covered, doubtful).map((span) => ({ ...span, stretch, period }));
     });
   });
@@ -50,6 +57,16 @@ const shownTwice = (own: ClockPeriod, all: readonly ClockPeriod[]): readonly Spa
   intersection(own.observed, observedIn(all.filter((other) => other !== own))).map((span) =>
     widen(span, maxSegmentDistanceMs),
   );
+
+/** Another recorder ended in a gap of this period, and had revisions that this period has only later. So the clock has jumped ahead there. */
+function seenEarlier({ observed, runs }: ClockPeriod, others: readonly Stretch[]): readonly Span[] {
+  const gaps = gapsIn(observed);
+  return others.flatMap(({ until, last }) => {
+    const reached = runs.find(({ end }) => end.last >= last);
+    if (reached === undefined || reached.after >= last || !gaps.some((gap) => contains(gap, until))) return [];
+    return [{ from: until + 1, until: Math.max(reached.end.time, reached.late?.until ?? 0) - 1 }];
+  });
+}
 
 /** The stretch has a revision before the other recorder saw it. So its clock stood still, as that of a paused machine does. */
 function isClockBehind({ runs, last, until }: Stretch, other: Stretch): boolean {

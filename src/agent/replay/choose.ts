@@ -76,12 +76,21 @@ function newest(way: Way, stretches: readonly Stretch[], snapshots: readonly Sna
   const [clusterID, revision] = [later?.manifest.cluster.id ?? part.clusterID, later?.manifest.revision ?? last];
   refuseDoubtful({ clusterID, revision: String(revision) }, stretches);
   const end = inWords(endOf(way.stretch));
-  if (later !== undefined)
-    return { snapshot: later, warning: `Only the snapshot was restored: the history ends earlier, at ${end}.` };
+  if (later !== undefined) return onlySnapshot(later, stretches, end);
   if (stretches.at(-1)?.timeline === timeline && timeline.last === last) return { snapshot: way.base, way };
   const gap = `The history is interrupted after ${end}, and later writes have no snapshot`;
   if (orLess !== true) throw notCovered(`${gap}. Set \`target\` to Revision`);
   return { snapshot: way.base, way, warning: `${gap}, so they are lost.` };
+}
+
+function onlySnapshot(snapshot: Snapshot, stretches: readonly Stretch[], end: string): Choice {
+  const { cluster, revision } = snapshot.manifest;
+  const newest = stretches.at(-1)?.timeline;
+  const hasLaterWrites = newest?.clusterID === cluster.id && newest.last > BigInt(revision);
+  const why = hasLaterWrites
+    ? 'the later writes in the history do not continue it'
+    : `the history ends earlier, at ${end}`;
+  return { snapshot, warning: `Only the snapshot was restored: ${why}.` };
 }
 
 /** A lost cluster is often created again first, but empty. */

@@ -150,6 +150,18 @@ describe('the newest moment', () => {
   });
 });
 
+test('a time is refused where a branch lacks writes that another recorder had earlier', async () => {
+  const { history, part } = await begun();
+  const { end } = await part.upTo(21, 30);
+  await new WrittenPart(new Chain(history.shelf, [], part.chain.part, end), 30).upTo(120, 32);
+  // The clock is ahead at first.
+  await part.upTo(700, 30);
+  await part.upTo(760, 32);
+  await part.upTo(800, 33);
+  expect(await chosen(history, time(730))).toMatchObject({ reason: 'MomentNotCovered' });
+  expect(await chosen(history, time(800))).toMatchObject({ last: 33 });
+});
+
 describe('with recorders that overlap, the newest moment', () => {
   /** A recorder returns from a lost node at second 30 for 3 s, and the other one goes on to revision 60. */
   async function withStale(cause: 'Compacted' | 'Diverged', ahead = 0) {
