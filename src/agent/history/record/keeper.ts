@@ -74,7 +74,7 @@ export class Keeper {
     return { keySets: this.#keySets, version: this.etcdVersion ?? (newest && writtenBy(newest.manifest)) };
   }
 
-  /** The segment that this recorder continues. Usually needs two lists, however long the history is. */
+  /** The segment that this recorder continues. Usually needs three lists, however long the history is. */
   async start(): Promise<Run | undefined> {
     const { hours, voids } = await this.#index();
     const own = hours.filter(({ part }) => part.clusterID === this.#task.cluster.id);

@@ -1,19 +1,25 @@
 // Finds the segment that a new recorder continues.
-// Danger avoided: it continues what a stale recorder has written last, and finds that etcd has compacted the writes since.
-import { hourAt, type Hour } from '../names.ts';
+// Danger avoided: it continues what a stale recorder has written last. Then it finds that etcd has compacted the writes since, or misses that
+// volumes went back in time.
+import type { Hour } from '../names.ts';
 import type { Run } from '../runs.ts';
 import type { Shelf } from '../shelf.ts';
 import { stretchesOf } from '../stretches.ts';
 
-/** `hours`: those of one cluster ID. Lists only the last hour with segments, and later ones that a wrong clock has named. */
+/** The clock of a stale recorder can be in the next hour already. */
+const pastHoursToList = 2;
+
+/** `hours`: those of one cluster ID. Lists only the last hours with segments, and later ones that a wrong clock has named. */
 export async function resumePoint(shelf: Shelf, hours: readonly Hour[]): Promise<Run | undefined> {
   const now = shelf.now();
   const runs: Run[] = [];
   const newestFirst = [...Map.groupBy(hours, ({ hour }) => hour)].sort(([a], [b]) => (a < b ? 1 : -1));
-  for (const [name, ofParts] of newestFirst) {
+  let pastHours = 0;
+  for (const [, ofParts] of newestFirst) {
     const found = await shelf.runs(ofParts, []);
     runs.push(...found);
-    if (found.length > 0 && name <= hourAt(now)) break;
+    if (found.some(({ since }) => since <= now)) pastHours += 1;
+    if (pastHours === pastHoursToList) break;
   }
   return stretchesOf({ runs, voids: [], snapshots: [], now }).at(-1)?.runs.at(-1);
 }

@@ -178,13 +178,16 @@ test('an hour that a wrong clock has named goes with its neighbors', async () =>
   expect(await kept(history)).toEqual([2, 3, 4, 5, 6]);
 });
 
-test('a new recorder continues the part that reaches furthest', async () => {
-  const history = new WrittenHistory();
-  const part = await history.part(0, 100);
-  await history.part(30, 110, { cause: 'Compacted' });
-  const { end } = await part.upTo(60, 120);
-  expect((await new Keeper(history.shelf, task).start())?.end).toEqual(end);
-});
+test.each([30, hour + 30])(
+  'a new recorder continues the part that reaches furthest, not one of second %i',
+  async (second) => {
+    const history = new WrittenHistory();
+    const part = await history.part(0, 100);
+    await history.part(second, 110, { cause: 'Compacted' });
+    const { end } = await part.upTo(60, 120);
+    expect((await new Keeper(history.shelf, task).start())?.end).toEqual(end);
+  },
+);
 
 test('after a downgrade, the state asks for a base, and says which times need the newer version', async () => {
   const history = new WrittenHistory();

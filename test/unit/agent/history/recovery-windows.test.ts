@@ -228,8 +228,11 @@ test('the newest moment and each revision are exact or are refused, and a new ba
       const result = await restorer.restore({ target: 'Revision', revision: String(revision) });
       if (result.writes !== undefined) expect(states.map(({ data }) => data.writes)).toContainEqual(result.writes);
     }
-    world.snapshot();
-    await world.pass(2, true, recorder);
+    // A wrong clock can have shown the time of the first one in another timeline. The operator then takes a second one.
+    for (const _ of [1, 2]) {
+      world.snapshot();
+      await world.pass(5, true, recorder);
+    }
     expect(await recorder.state()).not.toHaveProperty('needsBaseSince');
     const newest = await new Restorer(world).restore({ target: 'Newest' });
     // If only the segments of a wrong clock are left of an earlier cluster, it looks like one that ran at the same time.
