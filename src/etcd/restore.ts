@@ -50,6 +50,10 @@ export function restoreCommand(member: RestoredMember): RestoreCommand {
   };
 }
 
+/** The tool of 3.4.16 fails unless DNS knows the peer URL. That of 3.4.31 does not ask, and the patches between count as the older one. */
+export const resolvesPeerURL = (version: string): boolean =>
+  minorOf(version) === '3.4' && !isAtLeast(version, '3.4.31');
+
 export function canJump(version: string): boolean {
   const minor = minorOf(version);
   return minor === undefined || isAtLeast(version, minors[minor].revisionJumpFrom);

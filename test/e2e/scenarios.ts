@@ -66,7 +66,7 @@ import { twenty } from './twenty.ts';
 import { tenants, tenantsWithPasswords } from './tenants.ts';
 import { tenantsMistakes } from './tenants-mistakes.ts';
 import { tenantsRestore } from './tenants-restore.ts';
-import { upgradeAndRestore } from './upgrade-and-restore.ts';
+import { restoreOnEarlyPatch, upgradeAndRestore } from './upgrade-and-restore.ts';
 import { passwords, upgradeWithUsers, users, usersByHand } from './users.ts';
 import { versions } from './versions.ts';
 import { troubledVersions } from './versions-troubled.ts';
@@ -80,6 +80,7 @@ export const scenarios: readonly Scenario[] = [
   tlsRotation,
   twenty,
   upgradeAndRestore,
+  restoreOnEarlyPatch,
   tlsLater,
   tlsOff,
   tlsUpgrade,

@@ -56,6 +56,27 @@ export const upgradeAndRestore: Scenario = {
   },
 };
 
+/** The restore tool of an early patch resolves the name of the new member, which has no Service yet. */
+export const restoreOnEarlyPatch: Scenario = {
+  name: 'restore-on-early-patch',
+  level: 'full',
+  builds: ['etcd-3.4'],
+  lane: 'calm',
+  onlyLocal: true,
+  run: async (trial) => {
+    await Promise.all([createClaim(trial), createSecret(trial, 'login', { password: 'the-password' })]);
+    await applyCluster(trial, 'etcd', { ...wish, size: 1, version: await oldestVersion(trial) });
+    await settled(trial, 'etcd');
+    const writer = await startPasswordWriter(trial);
+    await backedUp(trial, 'True HistoryOnTime');
+    const { time, written } = await timeBeforeMistake(trial, writer);
+    await writer.verify(1);
+    await restoreInPlace(trial, pointInTime(trial, time));
+    await settled(trial, 'etcd');
+    await isBeforeMistake(trial, 'etcd', written);
+  },
+};
+
 /** Only conda-forge has the early patch. */
 async function oldestVersion(trial: Trial): Promise<string> {
   if (!hasPrebuilt()) {

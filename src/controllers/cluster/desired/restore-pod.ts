@@ -10,7 +10,7 @@ import { annotations, labels } from '../../../crd/labels.ts';
 import { usualJump } from '../../../crd/recovery.ts';
 import type { Restore } from '../../../crd/restore.ts';
 import { prepareCommand, replayCommand } from '../../../etcd/replay.ts';
-import { forcedCommand, restoreCommand, type RestoreCommand } from '../../../etcd/restore.ts';
+import { resolvesPeerURL, forcedCommand, restoreCommand, type RestoreCommand } from '../../../etcd/restore.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
@@ -71,7 +71,11 @@ export type RestorePodInput = RestoringInput & Place & (OfSnapshot | OfSurvivor)
 const jumpAfter = (replaced = 0): number => usualJump * 2 ** replaced;
 
 export const desiredRestorePod = (input: RestorePodInput): Pod =>
-  podOf(input, restorePodHash(input), restorePodSpec(input));
+  podOf(input, restorePodHash(input), { ...restorePodSpec(input), ...peerAlias(input) });
+
+/** In a restore in place, the Service of the member does not exist yet. The tool only compares the address, and never connects. */
+const peerAlias = ({ version, peerURL }: RestorePodInput): Pick<Raw<V1PodSpec>, 'hostAliases'> =>
+  resolvesPeerURL(version) ? { hostAliases: [{ ip: '127.0.0.1', hostnames: [new URL(peerURL).hostname] }] } : {};
 
 /** Several members are left: the one with the longest log has most. The volume is only read. */
 export function desiredReadingPod(input: RestoringInput): Pod {

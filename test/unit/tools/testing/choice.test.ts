@@ -85,6 +85,7 @@ describe('npm test', () => {
       'corrupt-at-boot',
       'corrupt-two-of-three',
       'restore-elsewhere',
+      'restore-on-early-patch',
       'snapshot-in-s3',
       'helm-umbrella',
       'platform',
