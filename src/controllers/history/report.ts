@@ -8,7 +8,7 @@ import type { HistoryFigures } from '../../process/history-metrics.ts';
 import { durationMs } from '../../values/duration.ts';
 import { bytes } from '../../values/quantity.ts';
 import { same } from '../../values/same.ts';
-import { milliseconds, rfc3339 } from '../../values/time.ts';
+import { clockSlackMs, milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import { knownBackup, storedReplacement } from './known.ts';
@@ -108,9 +108,23 @@ const inWords: Readonly<Partial<Record<string, string>>> = causes;
 
 /** For what this note says first. */
 export const eventsOf = (o: ObservedHistory, note: HistoryNote): readonly Told[] => [
+  ...lossEvents(o, note.backup),
   ...recordingEvents(o, note),
   ...trialEvents(knownBackup(o).trial, note.backup.trial),
 ];
+
+/** Retention never takes a time within `keep` out of the range, and a downgrade moves times to `newerVersions`. */
+function lossEvents(o: ObservedHistory, backup: BackupStatus): readonly Told[] {
+  const before = knownBackup(o);
+  const oldest = oldestIn(backup) ?? before.until ?? '';
+  const horizon = o.now - durationMs(o.cluster.spec.backup?.history?.keep ?? '');
+  const isLost = milliseconds(oldest) > Math.max(milliseconds(oldestIn(before) ?? ''), horizon) + clockSlackMs;
+  if (!isLost || clockSkewMs(o) !== undefined) return [];
+  const message = `Times before ${oldest} can no longer be restored: the store lacks their snapshots or writes. Check its lifecycle rules, unless you have changed backup.destination.`;
+  return [{ type: 'Warning', reason: 'HistoryShortened', message }];
+}
+
+const oldestIn = ({ from, newerVersions }: BackupStatus): string | undefined => newerVersions?.[0]?.from ?? from;
 
 function recordingEvents(o: ObservedHistory, { backup, verdict }: HistoryNote): readonly Told[] {
   const before = historyNoteIn(o.published)?.verdict;

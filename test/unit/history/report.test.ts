@@ -8,10 +8,12 @@ import {
   at,
   condition,
   Histories,
+  hour,
   minute,
   recording,
   turnedOn,
   type HistoryGround,
+  type Said,
 } from '../../support/history-ground.ts';
 import { ended } from '../../support/snapshots.ts';
 
@@ -242,4 +244,25 @@ test('the status says which times need a newer version, at once', async () => {
   await ground.says({ newerVersions });
   await histories.pass();
   expect((await ground.note())?.backup.newerVersions).toEqual(newerVersions);
+});
+
+test.each<[string, number, (ground: HistoryGround) => Said, number]>([
+  ['all snapshots are gone', hour, () => ({ from: undefined, until: undefined }), 1],
+  ['the first snapshot is gone', hour, (g) => ({ from: rfc3339(g.now - minute) }), 1],
+  ['old writes have expired', 100 * hour, (g) => ({ from: rfc3339(g.now - 73 * hour) }), 0],
+  [
+    'etcd was downgraded',
+    hour,
+    (g) => ({ from: undefined, newerVersions: [{ from: rfc3339(g.begin), until: rfc3339(g.now), version: '3.6' }] }),
+    0,
+  ],
+])('the range gets shorter because %s', async (_, ms, said, warnings) => {
+  const { ground, histories } = await recording();
+  ground.now += ms;
+  await ground.says();
+  await histories.pass();
+  ground.now += minute;
+  await ground.says(said(ground));
+  await histories.pass();
+  expect(histories.events.filter(({ reason }) => reason === 'HistoryShortened')).toHaveLength(warnings);
 });

@@ -14,4 +14,4 @@ export function dataNews(snapshot: EtcdSnapshot): DataNews | undefined {
 }
 
 const missing =
-  'This snapshot cannot be restored: the store no longer has its data. Check the lifecycle rules of the bucket. Bring the data back, or delete this EtcdSnapshot.';
+  'This snapshot cannot be restored: the store no longer has its data. Check who deletes there, such as a lifecycle rule. Bring the data back, or delete this EtcdSnapshot.';
