@@ -236,6 +236,17 @@ export function momentsContract(minor: Minor): void {
       });
     });
 
+    test('a moment whose snapshots are all too new is refused with the version that it needs', async () => {
+      const { source, manifest } = await recorded('too-new');
+      await writeSegment(source, 'a');
+      const changed = { ...(await readManifest(manifest, source.store)), storageVersion: '3.99.0' };
+      source.store.objects.set(manifest, Buffer.from(JSON.stringify(changed)));
+      const refusal = { reason: 'SnapshotTooNew', message: expect.stringContaining('spec.version to 3.99') };
+      await expect(restore(source.store, { replay: { target: 'Revision', revision: '3' } })).rejects.toMatchObject(
+        refusal,
+      );
+    });
+
     test('a revision that came after the operation never replaces the data', async () => {
       const { source } = await recorded('early');
       await writeSegment(source, 'a');

@@ -43,11 +43,11 @@ export class WrittenHistory {
     return part;
   }
 
-  /** Takes one second. Returns the name of its manifest. */
+  /** Takes less than a second. Returns the name of its manifest. */
   snapshot(second: number, revision: number, more: Partial<Manifest> = {}, recipients: readonly string[] = []): string {
     const startTime = rfc3339(at(second));
     const names = namesOf({ ...task, startTime });
-    const times = { startTime, completionTime: rfc3339(at(second + 1)) };
+    const times = { startTime, completionTime: startTime };
     const object = { ...manifest.object, name: names.data, size: 1, recipients };
     const all = { ...manifest, cluster: task.cluster, ...times, revision: String(revision), object, ...more };
     this.store.objects.set(names.data, Buffer.alloc(1));

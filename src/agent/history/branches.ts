@@ -23,12 +23,13 @@ const idOf = (part: Part, hash: string): string => `${partName(part)}/${hash}`;
 export function branchesOf(all: readonly Run[], voids: readonly Void[]): readonly Branch[] {
   const valid = new Map(all.filter((run) => !isVoid(run, voids)).map((run) => [idOf(run.part, run.end.hash), run]));
   const continued = new Set([...valid.values()].map(({ part, before }) => idOf(part, before)));
+  const previousOf = predecessorsIn(all);
   return [...valid]
     .filter(([id]) => !continued.has(id))
     .map(([, tip]) => {
       const runs = chainTo(tip, ({ part, before }) => valid.get(idOf(part, before)));
       const [first = tip] = runs;
-      const cause = causeOf(first, all, voids);
+      const cause = causeOf(first, previousOf.get(first), voids);
       const { last, time: until } = tip.end;
       return { part: tip.part, cause, runs, after: first.after, last, since: first.since, until };
     });
@@ -45,13 +46,19 @@ function chainTo(tip: Run, parentOf: (run: Run) => Run | undefined): readonly Ru
   return chain.reverse();
 }
 
-function causeOf(first: Run, all: readonly Run[], voids: readonly Void[]): Cause {
-  const { part, before, number } = first;
-  const previous = all
-    .filter((run) => run.part.clusterID === part.clusterID)
-    .filter((run) => (run.part.begin === part.begin ? run.number < number : run.part.begin < part.begin))
-    .sort((a, b) => a.part.begin - b.part.begin || a.number - b.number)
-    .at(-1);
+/** For each run, the one that the recorders of its cluster ID began before it, on any branch. */
+function predecessorsIn(all: readonly Run[]): ReadonlyMap<Run, Run | undefined> {
+  const clusters = [...Map.groupBy(all, ({ part }) => part.clusterID).values()];
+  return new Map(
+    clusters.flatMap((runs) =>
+      runs
+        .sort((a, b) => a.part.begin - b.part.begin || a.number - b.number)
+        .map((run, at) => [run, runs[at - 1]] as const),
+    ),
+  );
+}
+
+function causeOf({ part, before }: Run, previous: Run | undefined, voids: readonly Void[]): Cause {
   if (previous !== undefined && isVoid(previous, voids)) return 'MemberDiverged';
   return previous?.part.begin === part.begin && before !== noHash ? 'SegmentMissing' : part.cause;
 }

@@ -1,12 +1,11 @@
 // The names of a history in its store. They are under PREFIX/NAMESPACE/CLUSTER_history/, so a list of the snapshots never has them:
 //   ID/PART/HOUR/SEGMENT   the entries of a few seconds. The names alone show whether a chain is complete, and which one has a moment.
-//   index/FORMAT_ID_…      one object for each HOUR, member with other data, and set of keys. Stores cannot list folders without their content.
+//   index/FORMAT_ID_…      one object for each HOUR, member with other data, and change of keys. Stores cannot list folders without their content.
 // Pure. docs/decisions has the format with its reasons.
 import type { Destination } from '../../crd/destination.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { encryptedEnding, folderOf } from '../names.ts';
 import type { Cause, Divergent } from './record-task.ts';
-import type { KeySet } from './usable-bases.ts';
 
 export const format = 1;
 
@@ -115,15 +114,25 @@ export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: Hour): s
 export const voidMarker = ({ clusterID, time, id, equalRevision, name }: Void): string =>
   `${indexFolder}${[format, clusterID, 'void', time, id, equalRevision, name].join('_')}`;
 
-/** The history has segments for these recipients. The segments do not tell, because age hides for whom it encrypts. */
-export const keysMarker = (clusterID: string, keys: KeySet): string =>
-  `${indexFolder}${[format, clusterID, 'keys', keys.join('-')].join('_')}`;
+/** From `time` on, the segments are encrypted for these keys. The segments do not tell, because age hides its recipients. */
+export interface KeyChange {
+  readonly clusterID: string;
+  readonly time: number;
+  readonly keys: KeySet;
+}
+
+/** The recipients of age, each as 8 hexadecimal digits. Short enough for the name of an object. */
+export type KeySet = readonly string[];
+
+export const keysMarker = ({ clusterID, time, keys }: KeyChange): string =>
+  `${indexFolder}${[format, clusterID, 'keys', time, keys.join('-')].join('_')}`;
 
 export interface Index {
   /** The oldest first. */
   readonly hours: readonly Hour[];
   readonly voids: readonly Void[];
-  readonly keySets: readonly { readonly clusterID: string; readonly keys: KeySet }[];
+  /** The oldest first. */
+  readonly keyChanges: readonly KeyChange[];
   /** A newer operator has written something that this one cannot read. */
   readonly hasNewerFormat: boolean;
 }
@@ -138,10 +147,7 @@ export function indexIn(names: readonly string[]): Index {
   return {
     hours: hours.sort((a, b) => a.part.begin - b.part.begin || (hourFolder(a) < hourFolder(b) ? -1 : 1)),
     voids: all(/^index\/1_([\da-f]+)_void_(\d+)_([\da-f]+)_(\d+)_(.*)$/, voidOf),
-    keySets: all(/^index\/1_([\da-f]+)_keys_([\da-f-]+)$/, ([clusterID = '', keys = '']) => ({
-      clusterID,
-      keys: keys.split('-'),
-    })),
+    keyChanges: all(/^index\/1_([\da-f]+)_keys_(\d+)_([\da-f-]*)$/, keyChangeOf).sort((a, b) => a.time - b.time),
     hasNewerFormat: all(/^index\/(\d+)_/, ([found]) => Number(found)).some((found) => found > format),
   };
 }
@@ -157,4 +163,10 @@ const voidOf = ([clusterID = '', time, id = '', equalRevision = '', name = '']: 
   id,
   equalRevision,
   name,
+});
+
+const keyChangeOf = ([clusterID = '', time, keys = '']: readonly string[]): KeyChange => ({
+  clusterID,
+  time: Number(time),
+  keys: keys === '' ? [] : keys.split('-'),
 });

@@ -21,8 +21,9 @@ export function overviewOf(stretches: readonly Stretch[], windows = recoveryWind
   const [first] = offered;
   const last = offered.at(-1);
   if (first === undefined || last === undefined) return { interruptions: [], late: [] };
+  const byStart = new Map(windows.map((window) => [window.from, window]));
   const gaps = gapsIn(offered).map((gap) => {
-    const next = windows.findLast(({ from }) => from === gap.until + 1);
+    const next = byStart.get(gap.until + 1);
     return { span: widen(gap, 1), cause: next && causeOf(gap, next, stretches) };
   });
   const closed = gaps.flatMap(({ span, cause }) => (cause === undefined ? [] : [{ ...span, cause }]));

@@ -4,7 +4,7 @@ import { clockSlackMs } from '../../values/time.ts';
 import { observedIn, type ClockPeriod } from './clock-periods.ts';
 import type { Span } from './names.ts';
 import { maxSegmentDistanceMs } from './runs.ts';
-import { contains, difference, gapsIn, intersection, overlap, union, widen } from './spans.ts';
+import { difference, gapsIn, intersection, overlapping, union, widen } from './spans.ts';
 import { firstTimeOf, type Stretch } from './stretches.ts';
 
 /** Each time in the span can be restored from this stretch. */
@@ -15,20 +15,22 @@ export interface RecoveryWindow extends Span {
 }
 
 /** Where windows overlap, they are of one timeline, and the last one counts. `all`: as `stretchesOf` orders them. */
-export const recoveryWindows = (all: readonly Stretch[]): readonly RecoveryWindow[] =>
-  all.flatMap((stretch, at) => {
+export function recoveryWindows(all: readonly Stretch[]): readonly RecoveryWindow[] {
+  const observedByAny = union(all.flatMap(({ periods }) => observedIn(periods)));
+  const timelines = [...new Set(all.map(({ timeline }) => timeline))];
+  return all.flatMap((stretch, at) => {
+    if (stretch.bases.length === 0) return [];
     const further = all.slice(at + 1).filter(({ timeline }) => timeline === stretch.timeline);
     if (further.some((other) => isClockBehind(stretch, other))) return [];
     const siblings = all.filter((other) => other !== stretch && other.timeline === stretch.timeline);
-    const otherTimelines = all.map(({ timeline }) => timeline).filter((timeline) => timeline !== stretch.timeline);
+    const otherTimelines = timelines.filter((timeline) => timeline !== stretch.timeline);
     const observedFurther = further.flatMap(({ periods }) => observedIn(periods));
-    const observedByAny = union(all.flatMap(({ periods }) => observedIn(periods)));
     return stretch.periods.flatMap((own, period) => {
       const bounds = {
         from: Math.min(...stretch.bases.map((base) => firstTimeOf(base, period))),
         until: Math.min(stretch.until, stretch.timeline.until),
       };
-      const observedLater = [...observedIn(stretch.periods.slice(period + 1)), ...observedFurther];
+      const observedLater = union([...observedIn(stretch.periods.slice(period + 1)), ...observedFurther]);
       const covered = intersection(coveredBy(own, observedLater, observedByAny), [bounds]);
       const doubtful = [
         ...own.late,
@@ -40,6 +42,7 @@ export const recoveryWindows = (all: readonly Stretch[]): readonly RecoveryWindo
       return difference(covered, doubtful).map((span) => ({ ...span, stretch, period }));
     });
   });
+}
 
 /**
  * The observed times, and the gaps between them in which no recorder ran. If a later recorder ran in a gap, the clock has jumped ahead there,
@@ -47,8 +50,8 @@ export const recoveryWindows = (all: readonly Stretch[]): readonly RecoveryWindo
  */
 function coveredBy({ observed }: ClockPeriod, later: readonly Span[], byAny: readonly Span[]): readonly Span[] {
   const gaps = gapsIn(observed);
-  const jump = gaps.find((gap) => later.some((span) => overlap(span, gap)));
-  const idle = gaps.filter((gap) => !byAny.some((span) => overlap(span, gap)));
+  const jump = gaps.find((gap) => overlapping(later, gap).length > 0);
+  const idle = gaps.filter((gap) => overlapping(byAny, gap).length === 0);
   return union([...observed, ...idle].filter(({ from }) => from < (jump?.from ?? Infinity)));
 }
 
@@ -62,8 +65,9 @@ const shownTwice = (own: ClockPeriod, all: readonly ClockPeriod[]): readonly Spa
 function seenEarlier({ observed, runs }: ClockPeriod, others: readonly Stretch[]): readonly Span[] {
   const gaps = gapsIn(observed);
   return others.flatMap(({ until, last }) => {
+    if (overlapping(gaps, { from: until, until }).length === 0) return [];
     const reached = runs.find(({ end }) => end.last >= last);
-    if (reached === undefined || reached.after >= last || !gaps.some((gap) => contains(gap, until))) return [];
+    if (reached === undefined || reached.after >= last) return [];
     return [{ from: until + 1, until: Math.max(reached.end.time, reached.late?.until ?? 0) - 1 }];
   });
 }
@@ -71,5 +75,5 @@ function seenEarlier({ observed, runs }: ClockPeriod, others: readonly Stretch[]
 /** The stretch has a revision before the other recorder saw it. So its clock stood still, as that of a paused machine does. */
 function isClockBehind({ runs, last, until }: Stretch, other: Stretch): boolean {
   const reachedAt = Math.max(until, runs.at(-1)?.late?.until ?? 0);
-  return other.runs.some(({ end }) => end.last < last && end.time > reachedAt + clockSlackMs);
+  return other.after < last && other.runs.some(({ end }) => end.last < last && end.time > reachedAt + clockSlackMs);
 }

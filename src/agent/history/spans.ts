@@ -19,12 +19,36 @@ export function union(spans: readonly Span[], maxDistanceMs = 1): readonly Span[
   return merged;
 }
 
-export const intersection = (first: readonly Span[], second: readonly Span[]): readonly Span[] =>
-  first.flatMap((a) =>
-    second
-      .filter((b) => overlap(a, b))
-      .map((b) => ({ from: Math.max(a.from, b.from), until: Math.min(a.until, b.until) })),
+/** Those of `sorted` that overlap the span. `sorted`: as `union` returns it. A history can have 10,000 spans, so this is a binary search. */
+export function overlapping(sorted: readonly Span[], span: Span): readonly Span[] {
+  const firstWhere = (isSo: (each: Span) => boolean): number => {
+    let low = 0;
+    let high = sorted.length;
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (isSo(sorted[middle] ?? span)) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  };
+  const found = sorted.slice(
+    firstWhere(({ until }) => until >= span.from),
+    firstWhere(({ from }) => from > span.until),
   );
+  return found.filter((each) => overlap(each, span));
+}
+
+/** The parts of `spans` that lie in `within`. Each keeps its other fields. */
+export function intersection<T extends Span>(spans: readonly T[], within: readonly Span[]): readonly T[] {
+  const sorted = union(within);
+  return spans.flatMap((span) =>
+    overlapping(sorted, span).map(({ from, until }) => ({
+      ...span,
+      from: Math.max(span.from, from),
+      until: Math.min(span.until, until),
+    })),
+  );
+}
 
 /** What lies between sorted spans. */
 export const gapsIn = (spans: readonly Span[]): readonly Span[] =>

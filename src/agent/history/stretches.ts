@@ -58,8 +58,11 @@ export const withBases = (stretches: readonly Stretch[], isUsable: (base: Base) 
 /** The first time that a base can restore in a clock period. The times of earlier periods say nothing about it. */
 export function firstTimeOf({ period, from, manifest }: Base, inPeriod: number): number {
   if (period === inPeriod) return from;
-  return period < inPeriod ? milliseconds(manifest.completionTime) : Infinity;
+  return period < inPeriod ? completedBefore(manifest) : Infinity;
 }
+
+/** The times of a manifest are rounded down to seconds, so the snapshot can have writes of up to a second later. */
+export const completedBefore = ({ completionTime }: Manifest): number => milliseconds(completionTime) + 1000;
 
 /** Without those of a member that had other data than most voters. */
 export const trustedSnapshots = ({ snapshots, voids }: Listing): readonly Snapshot[] =>
@@ -114,5 +117,5 @@ function baseOf(snapshot: Snapshot, stretch: WithoutBases): readonly Base[] {
   const reached = periods[period]?.runs.find(reaches);
   if (reached === undefined) return [];
   const time = reached.after >= revision ? reached.since : reached.end.time;
-  return [{ ...snapshot, revision, period, from: Math.max(completed, time) }];
+  return [{ ...snapshot, revision, period, from: Math.max(completedBefore(manifest), time) }];
 }

@@ -2,8 +2,10 @@
 // Danger avoided: the status offers times whose only base is too new for the cluster, or is encrypted for an offline key.
 import { createHash } from 'node:crypto';
 import { compareVersions, parseVersion } from '../../etcd/versions.ts';
+import { milliseconds } from '../../values/time.ts';
 import type { Manifest } from '../task.ts';
 import { shorten } from '../wanted.ts';
+import type { KeyChange, KeySet } from './names.ts';
 
 type Written = Pick<Manifest, 'storageVersion' | 'etcdVersion'>;
 
@@ -17,26 +19,31 @@ export function isReadableBy(manifest: Written, version: string): boolean {
   return compareVersions({ ...writer, patch: 0 }, { ...reader, patch: 0 }) <= 0;
 }
 
-/** The recipients of age, each as 8 hexadecimal digits. Short enough for the name of an object. */
-export type KeySet = readonly string[];
-
 export const keySetOf = (recipients: readonly string[]): KeySet =>
   recipients.map((each) => createHash('sha256').update(shorten(each)).digest('hex').slice(0, 8)).sort();
 
-/** `keySets`: all that the history was ever encrypted for. Each key of one set must open the snapshot, because a user has any one of them. */
-function opensWith({ object, snapshot, cluster }: Manifest, keySets: readonly KeySet[]): boolean {
-  // The operator takes its own bases with the keys of the history, also before a recorder wrote its key set down.
-  if (object.recipients.length === 0 || snapshot.name.startsWith(`${cluster.name}-base-`)) return true;
-  const own = keySetOf(object.recipients);
-  return keySets.some((keys) => keys.length > 0 && keys.every((key) => own.includes(key)));
-}
-
 /** What a restore of this cluster has to open a snapshot with. */
 export interface Abilities {
-  readonly keySets: readonly KeySet[];
+  /** The oldest first. The last one has the current keys. */
+  readonly keyChanges: readonly KeyChange[];
   /** Of etcd. Undefined: any. */
   readonly version: string | undefined;
 }
 
-export const isUsable = (manifest: Manifest, { keySets, version }: Abilities): boolean =>
-  opensWith(manifest, keySets) && (version === undefined || isReadableBy(manifest, version));
+export const isUsable = (manifest: Manifest, { keyChanges, version }: Abilities): boolean =>
+  hasKeysOfHistory(manifest, keyChanges) && (version === undefined || isReadableBy(manifest, version));
+
+/** Each key of one set must open the snapshot, because a user has any one of them. A set that was replaced before the snapshot does not count. */
+function hasKeysOfHistory(manifest: Manifest, changes: readonly KeyChange[]): boolean {
+  const own = keySetOf(manifest.object.recipients);
+  const began = milliseconds(manifest.startTime);
+  if (own.length === 0 || (began < (changes[0]?.time ?? Infinity) && isTakenByOperator(manifest))) return true;
+  return changes.some(
+    ({ keys }, at) =>
+      began < (changes[at + 1]?.time ?? Infinity) && keys.length > 0 && keys.every((key) => own.includes(key)),
+  );
+}
+
+/** Such a base has the keys that the history had then. Recorders of earlier releases did not write those down. */
+const isTakenByOperator = ({ snapshot, cluster }: Manifest): boolean =>
+  snapshot.name.replace(/[\da-f]{7}$/, '') === `${cluster.name}-base-`;

@@ -58,10 +58,20 @@ function isRival(other: Stretch, newest: Stretch): boolean {
   const ours = newest.timeline;
   // Revisions went back, and the segments that said so are gone.
   if (theirs === ours) return other.bases.length > 0 && other.since > newest.times.until;
-  if (theirs.clusterID !== ours.clusterID) return overlap(widen(theirs, -1), ours);
+  if (theirs.clusterID !== ours.clusterID) return overlap(widen(theirs, -1), ours) && !isSuccessor(ours, theirs);
   const endedMeanwhile = contains({ from: ours.begin, until: recencyOf(ours) }, recencyOf(theirs));
   return endedMeanwhile && (theirs.begin > ours.begin || theirs.last > ours.last);
 }
+
+/** Clocks that differ by more make `BackedUp` False. */
+const maxHandoverMs = 30_000;
+
+/** After a restore in place, the new recorder can have a clock that is a little behind. The jump of revisions tells which cluster came later. */
+const isSuccessor = (later: Timeline, earlier: Timeline): boolean =>
+  earlier.from < later.from &&
+  earlier.until < later.until &&
+  earlier.until - later.from <= maxHandoverMs &&
+  earlier.last < later.last;
 
 function toTime(all: readonly Stretch[], time: number): Way | NoWay {
   const windows = recoveryWindows(all);

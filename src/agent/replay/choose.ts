@@ -2,7 +2,14 @@
 // Danger avoided: a restore brings another moment or another history than the one that was asked for, and nobody notices.
 import { clockSlackMs, milliseconds, rfc3339, whyNoTime } from '../../values/time.ts';
 import { Failure } from '../failure.ts';
-import { stretchesOf, trustedSnapshots, type Listing, type Snapshot, type Stretch } from '../history/stretches.ts';
+import {
+  completedBefore,
+  stretchesOf,
+  trustedSnapshots,
+  type Listing,
+  type Snapshot,
+  type Stretch,
+} from '../history/stretches.ts';
 import { edgesOf, wayTo, type Moment, type Nearest, type NoWay, type Way } from '../history/way.ts';
 import { withMoreHistory } from '../wanted.ts';
 import type { Replay, Target } from './replay-task.ts';
@@ -67,12 +74,7 @@ function withoutWay(why: Failure, { orLess }: Replay, named: Snapshot | undefine
 /** The history can end before a snapshot, and its newest writes can lack one. */
 function newest(way: Way, stretches: readonly Stretch[], snapshots: readonly Snapshot[], { orLess }: Replay): Choice {
   const { part, last, timeline } = way.stretch;
-  // In one timeline the revision tells what is later. The clock of the recorder can be ahead.
-  const isLater = ({ manifest: { cluster, revision, completionTime } }: Snapshot): boolean =>
-    cluster.id === part.clusterID
-      ? milliseconds(completionTime) + 1000 > Math.min(timeline.from, timeline.until) && BigInt(revision) > last
-      : milliseconds(completionTime) + 1000 > timeline.until;
-  const later = snapshots.find(isLater);
+  const later = laterSnapshot(way.stretch, stretches, snapshots);
   const [clusterID, revision] = [later?.manifest.cluster.id ?? part.clusterID, later?.manifest.revision ?? last];
   refuseDoubtful({ clusterID, revision: String(revision) }, stretches);
   const end = inWords(endOf(way.stretch));
@@ -81,6 +83,16 @@ function newest(way: Way, stretches: readonly Stretch[], snapshots: readonly Sna
   const gap = `The history is interrupted after ${end}, and later writes have no snapshot`;
   if (orLess !== true) throw notCovered(`${gap}. Set \`target\` to Revision`);
   return { snapshot: way.base, way, warning: `${gap}, so they are lost.` };
+}
+
+/** In one timeline the revision tells what is later. The clock of the recorder can be ahead. */
+function laterSnapshot({ part, last, timeline }: Stretch, all: readonly Stretch[], snapshots: readonly Snapshot[]) {
+  const current = all.findLast((each) => each.part.clusterID === part.clusterID)?.timeline ?? timeline;
+  return snapshots.find(({ manifest }) =>
+    manifest.cluster.id === part.clusterID
+      ? completedBefore(manifest) > Math.min(current.from, current.until) && BigInt(manifest.revision) > last
+      : completedBefore(manifest) > timeline.until,
+  );
 }
 
 function onlySnapshot(snapshot: Snapshot, stretches: readonly Stretch[], end: string): Choice {

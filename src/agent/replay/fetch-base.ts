@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
 import { Bug } from '../../errors.ts';
 import { copyServerName, restorePaths } from '../../etcd/restore.ts';
+import { minorOf } from '../../etcd/versions.ts';
 import type { Store } from '../../stores/store.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { emptyFolder, download, type FetchTools } from '../download.ts';
@@ -13,6 +14,7 @@ import { refuseUnfit } from '../find-snapshot.ts';
 import { readSuccessor } from '../history/replaced.ts';
 import { Shelf } from '../history/shelf.ts';
 import type { Snapshot } from '../history/stretches.ts';
+import { isReadableBy, writtenBy } from '../history/usable-bases.ts';
 import { writeIdentity } from '../identity.ts';
 import { readManifest } from '../manifest.ts';
 import { seal } from '../sealed-file.ts';
@@ -75,8 +77,19 @@ async function downloadBase(task: FetchTask, choice: Choice, tools: FetchTools):
     await downloadSnapshot(task, choice.snapshot, tools);
     return choice;
   }
+  const { base, stretch } = choice.way;
+  if (choice.way.moment.target !== 'Newest')
+    refuseTooNew(stretch.bases.slice(0, stretch.bases.indexOf(base) + 1), task);
   const way = await withUsableBase(choice.way, (base) => downloadSnapshot(task, base, tools));
   return { ...choice, snapshot: way.base, way };
+}
+
+function refuseTooNew(bases: readonly Snapshot[], { version }: FetchTask): void {
+  const [oldest] = bases;
+  if (oldest === undefined || bases.some(({ manifest }) => isReadableBy(manifest, version))) return;
+  const needed = minorOf(writtenBy(oldest.manifest)) ?? writtenBy(oldest.manifest);
+  const fix = `Set spec.version to ${needed} or newer, or choose a moment after the downgrade`;
+  throw new Failure('SnapshotTooNew', `Etcd ${version} cannot read the snapshots before this moment. ${fix}.`);
 }
 
 async function downloadSnapshot(task: FetchTask, snapshot: Snapshot, tools: FetchTools): Promise<void> {

@@ -141,6 +141,13 @@ describe('the newest moment', () => {
     expect(await chosen(history, newest, first)).toEqual({ base: 500, warning: expect.stringContaining('03:00:20Z') });
   });
 
+  test('is no snapshot from before the volumes went back in time', async () => {
+    const { history } = await begun();
+    history.snapshot(22, 35);
+    await (await history.part(30, 15, { cause: 'Diverged' })).upTo(40, 20);
+    expect(await chosen(history, newest)).toMatchObject({ reason: 'MomentNotCovered' });
+  });
+
   test('is refused behind an interruption without a snapshot, unless nobody can decide', async () => {
     const { history, first } = await begun();
     await (await history.part(30, 40, { cause: 'Compacted' })).upTo(40, 50);
@@ -195,15 +202,23 @@ describe('with recorders that overlap, the newest moment', () => {
     expect(await chosen(history, newest)).toEqual({ base: 10, last: 50 });
   });
 
-  test.each([18, 50])('is unclear beside a rehearsal that ends at second %i, as are their times', async (end) => {
+  test.each([18, 100])('is unclear beside a rehearsal that ends at second %i, as are their times', async (end) => {
     const { history, part, first } = await begun();
     const rehearsal = await history.part(12, 1000, { clusterID: 'beef' });
     history.snapshot(13, 1000, ofOther);
     await rehearsal.upTo(end, 1010);
-    await part.upTo(40, 50);
+    await part.upTo(60, 50);
     for (const target of [newest, time(13), time(15)])
       expect(await chosen(history, target)).toMatchObject({ reason: 'SnapshotUnclear' });
     expect(await chosen(history, newest, first)).toEqual({ base: 10, last: 50 });
+  });
+
+  test('is that of a restored cluster whose clock is some seconds behind', async () => {
+    const { history } = await begun();
+    const restored = await history.part(12, 1000, { clusterID: 'beef' });
+    history.snapshot(14, 1000, ofOther);
+    await restored.upTo(60, 1010);
+    expect(await chosen(history, newest)).toEqual({ base: 1000, last: 1010 });
   });
 
   test('is unclear if volumes went back in time, and the clock too', async () => {

@@ -5,12 +5,12 @@ import { Failure } from '../../failure.ts';
 import { snapshotID } from '../../names.ts';
 import { mark } from '../chain.ts';
 import { hourAt, hourFolder, hourMarker, keysMarker, segmentName, voidMarker } from '../names.ts';
-import type { Hour, Index, Void } from '../names.ts';
+import type { Hour, Index, KeyChange, Void } from '../names.ts';
 import type { RecordTask, StoredSnapshots } from '../record-task.ts';
 import type { Run } from '../runs.ts';
 import { revisionsOf, type Shelf } from '../shelf.ts';
 import { stretchesOf, type Listing } from '../stretches.ts';
-import { isUsable, keySetOf, writtenBy, type Abilities, type KeySet } from '../usable-bases.ts';
+import { isUsable, keySetOf, writtenBy, type Abilities } from '../usable-bases.ts';
 import { expiredHours } from './retention.ts';
 import { resumePoint } from './resume.ts';
 import { exactly } from './state.ts';
@@ -38,7 +38,7 @@ export class Keeper {
   #hours: readonly Hour[] = [];
   /** By folder: since when the hour is expired. For a new recorder, the time begins again. */
   #expired: ReadonlyMap<string, number> = new Map();
-  #keySets: readonly KeySet[] = [];
+  #keyChanges: readonly KeyChange[] = [];
   #listing: Omit<Listing, 'now'> | undefined;
   /** The end of the chain, and what was stored since a list began. */
   #last: Run | undefined;
@@ -71,7 +71,7 @@ export class Keeper {
   /** Until a member has answered, the version is that of the newest snapshot. */
   get abilities(): Abilities {
     const newest = this.#listing?.snapshots.find(({ manifest }) => manifest.cluster.id === this.#task.cluster.id);
-    return { keySets: this.#keySets, version: this.etcdVersion ?? (newest && writtenBy(newest.manifest)) };
+    return { keyChanges: this.#keyChanges, version: this.etcdVersion ?? (newest && writtenBy(newest.manifest)) };
   }
 
   /** The segment that this recorder continues. Usually needs three lists, however long the history is. */
@@ -92,11 +92,11 @@ export class Keeper {
   async listAll(): Promise<void> {
     const last = this.#last;
     const known = this.#added.length;
-    const { hours: marked, voids, keySets } = await this.#index();
+    const { hours: marked, voids, keyChanges } = await this.#index();
     // Somebody has deleted the marker of the hour that is being written.
     const unmarked = last === undefined || marked.some((hour) => hourFolder(hour) === hourFolder(last)) ? [] : [last];
     for (const hour of unmarked) await mark(this.#shelf, hourMarker(hour));
-    this.#keySets = await this.#markKeys(keySets);
+    this.#keyChanges = await this.#markKeys(keyChanges);
     const hours = [...marked, ...unmarked];
     const snapshots = await this.#snapshots();
     const isOwnEnd = (hash: string): boolean =>
@@ -110,7 +110,12 @@ export class Keeper {
 
   async listSnapshots(): Promise<void> {
     const snapshots = await this.#snapshots();
+    const { runs = [], snapshots: before = [] } = this.#listing ?? {};
+    const known = new Set(before.map(({ manifestName }) => manifestName));
+    const added = snapshots.filter(({ manifestName }) => !known.has(manifestName));
     this.#listing &&= { ...this.#listing, snapshots };
+    // An old snapshot has come back. The runs are too coarse to tell when its revision was reached.
+    if (revisionsOf(added, []).some((revision) => runs.some(({ end }) => end.last > revision))) await this.listAll();
   }
 
   async #snapshots(): Promise<Listing['snapshots']> {
@@ -165,16 +170,19 @@ export class Keeper {
     }
     const own = [this.#task.cluster.id, ...this.#task.earlierIDs];
     const hours = index.hours.filter(({ part }) => own.includes(part.clusterID));
-    return { ...index, hours, keySets: index.keySets.filter(({ clusterID }) => own.includes(clusterID)) };
+    return { ...index, hours, keyChanges: index.keyChanges.filter(({ clusterID }) => own.includes(clusterID)) };
   }
 
-  /** Resolves to all key sets of the history. */
-  async #markKeys(marked: Index['keySets']): Promise<readonly KeySet[]> {
+  /** Resolves to all changes of keys. Only a recorder that starts overrules a later marker: a stale one has the old keys. */
+  async #markKeys(marked: readonly KeyChange[]): Promise<readonly KeyChange[]> {
     const { cluster, recipients } = this.#task;
-    const own = keySetOf(recipients);
-    const isMarked = marked.some(({ clusterID, keys }) => clusterID === cluster.id && same(keys, own));
-    if (own.length > 0 && !isMarked) await mark(this.#shelf, keysMarker(cluster.id, own));
-    return [own, ...marked.map(({ keys }) => keys)];
+    const keys = keySetOf(recipients);
+    const candidates = this.#listing === undefined ? marked.slice(-1) : marked;
+    const isMarked = candidates.some((each) => each.clusterID === cluster.id && same(each.keys, keys));
+    if (isMarked || (marked.length === 0 && keys.length === 0)) return marked;
+    const change = { clusterID: cluster.id, time: Math.max(this.#shelf.now(), (marked.at(-1)?.time ?? 0) + 1), keys };
+    await mark(this.#shelf, keysMarker(change));
+    return [...marked, change];
   }
 
   /** The time of the marker lies behind all segments so far, also if an earlier recorder had a clock that was ahead. */

@@ -14,6 +14,7 @@ import { Source } from '../follow/source.ts';
 import type { Part, Segment } from '../names.ts';
 import type { HistoryLine, HistoryState, RecordTask } from '../record-task.ts';
 import { Shelf } from '../shelf.ts';
+import { completedBefore } from '../stretches.ts';
 import { Cutter } from './cutter.ts';
 import { Keeper } from './keeper.ts';
 import { exactly, storedStateOf } from './state.ts';
@@ -73,6 +74,8 @@ export class Recorder {
   #completeTime = 0;
   /** When this recorder found that the newest writes have no base. */
   #baseMissingSince: number | undefined;
+  /** As of the last report. */
+  #hasBase = false;
   #isDue = false;
 
   constructor(task: RecordTask, tools: RecordTools) {
@@ -188,12 +191,9 @@ export class Recorder {
         () => this.#troubles.clear('deleting'),
         (error: unknown) => this.#troubles.note('deleting', error),
       );
-      for (
-        let waited = 0;
-        waited === 0 || (waited < listMs && this.#state().newestBase !== undefined);
-        waited += againMs
-      ) {
+      for (let waited = 0; waited < listMs; waited += againMs) {
         await delay(againMs, undefined, { signal: this.#ended.signal });
+        if (!this.#hasBase) break;
       }
     }
   }
@@ -206,8 +206,7 @@ export class Recorder {
 
   #reachSnapshots(): void {
     for (const { manifest } of this.#keeper.listing?.snapshots ?? []) {
-      const time = milliseconds(manifest.completionTime);
-      if (time <= Date.now()) this.#cutter?.reach(time);
+      if (milliseconds(manifest.completionTime) <= Date.now()) this.#cutter?.reach(completedBefore(manifest));
     }
   }
 
@@ -236,6 +235,7 @@ export class Recorder {
   /** Before the first list, a line would say that nothing can be restored. */
   #report(): void {
     const history = this.#state();
+    this.#hasBase = history.newestBase !== undefined;
     if (history.completeTime !== undefined || history.trouble !== undefined) this.#tools.say({ history });
   }
 }

@@ -20,14 +20,15 @@ export function storedStateOf(
   listing: Listing,
   clusterID: string,
   expired: ReadonlySet<string> = new Set(),
-  abilities: Abilities = { keySets: [], version: undefined },
+  abilities: Abilities = { keyChanges: [], version: undefined },
 ): Stored {
   const stored = stretchesOf(listing);
   const runs = listing.runs.filter((run) => !expired.has(hourFolder(run)));
   const kept = runs.length === listing.runs.length ? stored : stretchesOf({ ...listing, runs });
   const usable = (all: readonly Stretch[], version = abilities.version) =>
     withBases(all, ({ manifest }) => isUsable(manifest, { ...abilities, version }));
-  const offeredWith = (version?: string) => inBoth(usable(kept, version), usable(stored, version));
+  const offeredWith = (version?: string) =>
+    inBoth(kept === stored ? undefined : usable(kept, version), usable(stored, version));
   const stretches = usable(kept);
   const { span, interruptions, late } = overviewOf(stretches, offeredWith());
   const newest = stretches.findLast(({ part }) => part.clusterID === clusterID);
@@ -54,12 +55,13 @@ const startOf = ({ manifest }: Base): number => milliseconds(manifest.startTime)
 
 const exactSpan = ({ from, until }: Span) => ({ from: exactly(from), until: exactly(until) });
 
-/** A restore sees the expired hours too, until they are deleted. They can put a time in doubt. */
-function inBoth(kept: readonly Stretch[], stored: readonly Stretch[]): readonly RecoveryWindow[] {
-  const accepted = union(recoveryWindows(stored));
-  return recoveryWindows(kept).flatMap((window) =>
-    intersection([window], accepted).map((span) => ({ ...window, ...span })),
-  );
+/** A restore sees the expired hours too, until they are deleted. They can put a time in doubt. Without `kept`, none has expired. */
+function inBoth(kept: readonly Stretch[] | undefined, stored: readonly Stretch[]): readonly RecoveryWindow[] {
+  const windows = recoveryWindows(stored);
+  const all = union(windows);
+  // The status has whole seconds. The last window is still growing.
+  const accepted = all.filter((span) => span === all.at(-1) || Math.ceil(span.from / 1000) * 1000 <= span.until);
+  return intersection(kept === undefined ? windows : recoveryWindows(kept), accepted);
 }
 
 /** After a downgrade: the times that only a newer minor version can restore. */

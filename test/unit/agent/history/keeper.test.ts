@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { RecordTask } from '../../../../src/agent/history/record-task.ts';
 import { graceMs, Keeper } from '../../../../src/agent/history/record/keeper.ts';
 import { exactly, storedStateOf } from '../../../../src/agent/history/record/state.ts';
+import { Shelf } from '../../../../src/agent/history/shelf.ts';
 import { at, WrittenHistory } from '../../../support/histories.ts';
 import { task as example } from '../../../support/snapshot-task.ts';
 
@@ -213,5 +214,41 @@ test('a snapshot for another key is no base, and retention keeps the writes behi
   expect(stateOf(await started(history, settings))).toMatchObject({ newestBase: { manifest } });
   expect(await kept(history, settings)).toEqual([0, 1, 2, 3, 4, 5, 6]);
   // The history has had this key, so its snapshots still count.
+  expect(stateOf(await started(history, { recipients: ['age1new'] }))).toMatchObject({ newestBase: { manifest } });
+});
+
+test('a snapshot that comes back gives its times at once', async () => {
+  const history = new WrittenHistory();
+  const part = await history.part(0, 100);
+  for (let step = 1; step <= 20; step += 1) await part.upTo(step * 10, 100 + step);
+  const keeper = await started(history);
+  history.snapshot(51, 105);
+  await keeper.listSnapshots();
+  expect(stateOf(keeper)).toMatchObject({ from: exactly(at(52)) });
+});
+
+test('the range does not begin with a window that has no whole second', async () => {
+  const history = new WrittenHistory();
+  const part = await history.part(0, 100);
+  history.snapshot(4, 101);
+  await part.upTo(10.5, 101);
+  const next = await history.part(30, 110, { cause: 'Compacted' });
+  history.snapshot(31, 110);
+  await next.upTo(40, 111);
+  expect(stateOf(await started(history))).toMatchObject({ from: exactly(at(32)), interruptions: [] });
+});
+
+test('a snapshot for a key that the history no longer has is no base, whatever its name', async () => {
+  const history = new WrittenHistory();
+  await hours(history, 0, 3);
+  const manifest = history.snapshot(1900, 101, {}, ['age1old']);
+  const snapshot = { name: `${example.cluster.name}-base-0123abc`, uid: '' };
+  history.snapshot(2 * hour + 1900, 105, { snapshot }, ['age1old']);
+  const recorderAt = async (second: number, recipient: string) => {
+    const shelf = new Shelf(history.store, task.destination, task.cluster, () => at(second));
+    await new Keeper(shelf, { ...task, recipients: [recipient] }).listAll();
+  };
+  await recorderAt(0, 'age1old');
+  await recorderAt(hour, 'age1new');
   expect(stateOf(await started(history, { recipients: ['age1new'] }))).toMatchObject({ newestBase: { manifest } });
 });

@@ -120,7 +120,7 @@ test('a newer format is noticed, and other files are not', () => {
   expect(indexIn(['index/.DS_Store', 'index/1_cafe_x'])).toEqual({
     hours: [],
     voids: [],
-    keySets: [],
+    keyChanges: [],
     hasNewerFormat: false,
   });
 });

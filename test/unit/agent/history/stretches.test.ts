@@ -70,6 +70,17 @@ describe('volumes went back in time', () => {
   });
 });
 
+test('a snapshot is no base for a time in its last second', async () => {
+  const { history, part } = await usual();
+  // The write comes after the last linearizable read, in the second of the snapshot.
+  await part.upTo(70, 17, {
+    entries: [{ kind: 'Transaction', revision: 17n, time: at(70.1), request: Buffer.alloc(1) }],
+  });
+  history.snapshot(70, 17);
+  await part.upTo(72, 17);
+  expect(await history.restored(time(70))).toEqual([11, 12, 13, 14, 15, 16]);
+});
+
 test('the base is chosen by revision, never by its time', async () => {
   const { history } = await usual();
   history.snapshot(14, 15);
