@@ -20,7 +20,7 @@ function whyNewerVersion({ status }: EtcdCluster, time: number): string | undefi
   const span = status?.backup?.newerVersions?.find((each) => isIn(each, time));
   return (
     span &&
-    `Only etcd ${span.version} or newer can restore this time, which is from before a downgrade. Raise spec.version first, or create an EtcdCluster with that version and bootstrap.restore.`
+    `Only etcd ${span.version} or newer can restore this time, which is from before a downgrade. Raise spec.version and wait until the members run it, or create an EtcdCluster with that version and bootstrap.restore.`
   );
 }
 

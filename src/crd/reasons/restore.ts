@@ -24,7 +24,7 @@ export const restoreReasons = {
     'Fix what the message names, in the store, a Secret or `bootstrap.restore`. The operator tries again every minute.',
   ),
   SnapshotNotFound: person(
-    'The snapshot to restore does not exist, or is not complete.',
+    'The snapshot to restore does not exist, or is not complete. On an EtcdSnapshot: its data has left the store.',
     'In the first 5 minutes nothing, if the EtcdSnapshot is still to be created. Otherwise correct `bootstrap.restore`. Without the EtcdSnapshot, name the data in the store: set `source` to Location.',
   ),
   SnapshotUnclear: person(
@@ -33,7 +33,7 @@ export const restoreReasons = {
   ),
   MomentNotCovered: person(
     'The history lacks the moment to restore: it is too old, in the future or in an interruption, or only a revision can name it.',
-    'The message has the nearest moments. Set `time` or `revision` of the restore to one of them. A moment of the last minute needs nothing: the operator tries again.',
+    'The message has the nearest moments. Set `time` or `revision` of the restore to one of them: delete an EtcdOperation, and apply it again. A moment of the last minute needs nothing.',
   ),
   SnapshotDamaged: person(
     'The snapshot in the store is damaged, or a part is missing. Nothing is restored from it.',

@@ -238,7 +238,7 @@ function sharedAddress(o: Observed): readonly string[] {
   const [url, ...others] = new Set((o.standby?.state?.answering ?? []).map((each) => each.url));
   if (url === undefined || others.length > 0 || answeringPods(o).length > 0) return [];
   return [
-    `The feeder reaches the source only at ${url}. If it checks /health, a feeder that restarts behind the fence cannot connect. Add the URLs of the members to spec.standby.endpoints.urls.`,
+    `The feeder reaches the source only at ${url}. If a load balancer there checks /health, a feeder cannot reconnect during a switch. Add the members' URLs to spec.standby.endpoints.urls.`,
   ];
 }
 
@@ -246,7 +246,7 @@ function uncheckedRights({ standby }: Observed): readonly string[] {
   const { hasAuth, skipsRightsBehindFence } = standby?.state?.source ?? {};
   if (hasAuth !== true || skipsRightsBehindFence !== true) return [];
   return [
-    `Behind the fence, any client can change users at the source: a member can have etcd before ${checksRightsWhileCorruptFrom}. No such change is copied. Upgrade the source first, or stop it right after the takeover.`,
+    `While a switch blocks its writes, a source before etcd ${checksRightsWhileCorruptFrom} lets any client change users. No such change is copied. Upgrade the source first, or stop it right after the takeover.`,
   ];
 }
 
