@@ -137,7 +137,9 @@ async function beginBackup(trial: Trial) {
       await settled(trial, 'before');
       await isBeforeMistake(trial, 'before', written);
       const now = await backedUp(trial, 'True HistoryOnTime');
-      promise(now.from === from && now.interruptions === undefined, `the backup is ${JSON.stringify(now)}`);
+      // The previous release counted a base from the second in which it ended, which is one too early.
+      const startsAlike = Date.parse(now.from ?? '') - Date.parse(from ?? '') <= 1_000;
+      promise(startsAlike && now.interruptions === undefined, `the backup is ${JSON.stringify(now)}`);
     },
   };
 }

@@ -145,6 +145,10 @@ export class Recording implements AsyncDisposable {
     await this.until(() => this.state?.needsBaseSince !== undefined);
     const name = await this.snapshot(at);
     await this.until(() => this.state?.newestBase?.manifest === name);
+    // Times count from the second after the snapshot.
+    await this.until(
+      () => Date.parse(this.state?.until ?? '') >= Date.parse(this.state?.newestBase?.time ?? '') + 1000,
+    );
   }
 
   async snapshot(at = this.first): Promise<string> {
