@@ -9,6 +9,7 @@ import {
   isBeforeMistake,
   login,
   pointInTime,
+  putAsAdmin,
   recorded,
   restoreSucceeds,
   secure,
@@ -147,8 +148,11 @@ async function beginBackup(trial: Trial) {
 /** The only base snapshot is older than the upgrade, so this restore replays all writes during the upgrade. */
 async function restoresAcrossUpgrade(trial: Trial, writer: Writer): Promise<void> {
   await servedThroughout(writer, 1);
-  const { until: time = '' } = await recorded(trial);
-  await applyCluster(trial, 'after', { ...secure, bootstrap: { restore: pointInTime(trial, Date.parse(time)) } });
+  // The last segment can have writes behind its own time. So the time to restore is one at which the store had them all.
+  await recorded(trial);
+  const time = Date.now();
+  await putAsAdmin(trial, 'later', 'made');
+  await applyCluster(trial, 'after', { ...secure, bootstrap: { restore: pointInTime(trial, time) } });
   await settled(trial, 'after');
   await hasAll(trial, 'after', await writer.acknowledged(), login);
 }
