@@ -1,4 +1,5 @@
-// Decides which times can be restored. The status, the retention and each restore use this one function. Pure.
+// Decides which times can be restored, for the status and for each restore. Retention starts from the same stretches, and also keeps what
+// only a revision can name. Pure.
 // Danger avoided: after a wrong clock or a second recorder, a restore to a time brings the data of another time, and nobody notices.
 import { clockSlackMs } from '../../values/time.ts';
 import { observedIn, type ClockPeriod } from './clock-periods.ts';

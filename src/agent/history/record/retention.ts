@@ -7,8 +7,8 @@ import { contains, intersection, union, widen } from '../spans.ts';
 import { withBases, type Base, type Stretch } from '../stretches.ts';
 
 /**
- * In the order in which they were written, whatever their names say. While nothing can be restored, nothing goes: a base possibly comes back. `isUsable`: the bases that the status counts.
- * What the others need stays too, because another version of etcd or another key opens them.
+ * In the order in which they were written, whatever their names say. While nothing can be restored, nothing goes: a base possibly comes back.
+ * `isUsable`: the bases that the status counts. What the others need stays too, because another version of etcd or another key opens them.
  */
 export function expiredHours(
   hours: readonly Hour[],
