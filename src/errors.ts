@@ -12,6 +12,7 @@ export type KubeCode =
   | 'Forbidden' // 401, 403
   | 'Invalid' // 400, 422: the server refuses the request
   | 'Undone' // the server accepted our write, but another client reverts it each time
+  | 'TooLarge' // a list exceeds a limit of the operator
   | 'NotCached' // 504 of a list: the cache of the server does not have this resourceVersion yet
   | 'Expired'; // 410, or an ERROR event of a watch: the resourceVersion is too old
 
@@ -92,6 +93,9 @@ export class StoreError extends Error {
 export const isRefusal = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Forbidden' || error.code === 'Invalid');
 
+export const isTooLarge = (error: unknown): error is KubeError =>
+  error instanceof KubeError && error.code === 'TooLarge';
+
 /** Kubernetes creates nothing in a namespace that is being deleted. That is no fault, and nobody can correct it. */
 export const isInEndingNamespace = (error: unknown): boolean =>
   error instanceof KubeError && error.message.includes('because it is being terminated');
@@ -130,6 +134,7 @@ const kubeDispositions: Readonly<Record<KubeCode, Disposition>> = {
   Forbidden: 'retrySlowly',
   Undone: 'retrySlowly',
   Invalid: 'retrySlowly',
+  TooLarge: 'retrySlowly',
 };
 
 const etcdDispositions: Readonly<Record<EtcdCode, Disposition>> = {

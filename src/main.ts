@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentSource } from './controllers/agent-program.ts';
+import { budgetsWithin } from './controllers/budgets.ts';
 import { startCertificates } from './controllers/certificates/controller.ts';
 import { identitiesFrom } from './controllers/certificates/identities.ts';
 import { startClusters, type ClusterController } from './controllers/cluster/controller.ts';
@@ -11,6 +12,7 @@ import type { Controller, ControllerOptions } from './controllers/loop.ts';
 import { startOperations } from './controllers/operation/controller.ts';
 import { startSnapshots } from './controllers/snapshot/controller.ts';
 import { startSchedules } from './controllers/schedule/controller.ts';
+import { trim } from './controllers/trim.ts';
 import { startUsers } from './controllers/user/controller.ts';
 import { KubeError } from './errors.ts';
 import { createEtcd } from './etcd/client.ts';
@@ -20,12 +22,13 @@ import { createKube, type KubeClient } from './kube/client.ts';
 import { monotonicClock } from './kube/clock.ts';
 import { createEventRecorder } from './kube/events.ts';
 import { takePart } from './kube/lease.ts';
+import { limitsWithin, type Limits } from './kube/limits.ts';
 import { NamespaceLeases } from './kube/namespace-leases.ts';
 import { OwnShares } from './kube/own-shares.ts';
 import { shareCount } from './kube/share-table.ts';
 import { ability } from './process/ability.ts';
 import { answerTo, ConfigError, readConfig, type Config } from './process/config.ts';
-import { fitHeap, flagsOfAgents } from './process/heap.ts';
+import { fitHeap, flagsOfAgents, memoryLimit } from './process/heap.ts';
 import { giveCRDsTo } from './process/helm-release.ts';
 import { checkPage, serve, type Pages } from './process/http.ts';
 import { InstalledCRDs } from './process/installed-crds.ts';
@@ -37,6 +40,7 @@ interface Process {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly kube: KubeClient;
+  readonly limits: Limits;
 }
 
 interface Running {
@@ -54,9 +58,12 @@ async function main(): Promise<void> {
   const config = readConfig(process.argv.slice(2), process.env);
   const log = createLog(config.logLevel);
   const metrics = createMetrics();
+  const limits = limitsWithin(memoryLimit());
   const kube = await createKube({
     userAgent: 'etcd-operator',
     observeCall: metrics.kubeRequest,
+    trim,
+    memory: limits,
     ...(config.kubeconfig === undefined ? {} : { kubeConfig: config.kubeconfig }),
   }).catch(refuseKubeconfig);
   if (config.giveCRDsTo !== undefined) return giveCRDsTo(kube, config.giveCRDsTo).finally(() => kube.close());
@@ -73,13 +80,16 @@ async function main(): Promise<void> {
   await serve(config.healthAddress, healthPages(current, crds));
   await serve(config.debugAddress, debugPages(clusters, `${config.leaseNamespace}/${config.leaseName}`));
   await serve(config.metricsAddress, metricsPages(metrics));
-  log.info({ identity: config.identity, namespaces: config.watchNamespaces, settings: config.settings }, 'started');
+  log.info(
+    { identity: config.identity, namespaces: config.watchNamespaces, settings: config.settings, limits },
+    'started',
+  );
   const stopping = new AbortController();
   const stopped = ended().then((signal) => {
     log.info({ signal }, 'stopping');
     return stopping.abort();
   });
-  if (await crds.allowWork(stopping.signal)) running = work({ config, log, metrics, kube });
+  if (await crds.allowWork(stopping.signal)) running = work({ config, log, metrics, kube, limits });
   await stopped;
   await running?.stop();
   log.info('stopped');
@@ -168,7 +178,7 @@ interface Working {
   readonly all: readonly Controller[];
 }
 
-function start({ config, log, metrics, kube }: Process, etcd: Etcd, shares: OwnShares): Working {
+function start({ config, log, metrics, kube, limits }: Process, etcd: Etcd, shares: OwnShares): Working {
   const unfenced = kube.within({ deadlineMs: writeDeadlineMs });
   const namespaces = new NamespaceLeases({
     kube: unfenced,
@@ -185,6 +195,7 @@ function start({ config, log, metrics, kube }: Process, etcd: Etcd, shares: OwnS
     writer: kube.within({ deadlineMs: writeDeadlineMs, mayWriteUntil }),
     namespaces: config.watchNamespaces,
     shares,
+    budgets: budgetsWithin(limits),
     worksIn: (namespace) => namespaces.holds(namespace),
     mayWrite: (namespace) => refuseWithoutLease(mayWriteUntil(namespace)),
     // An Event tells what has happened, also if its namespace has moved on since.

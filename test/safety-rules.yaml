@@ -621,6 +621,7 @@ test/unit/cluster/shares.test.ts:
 test/unit/cluster/visit.test.ts:
   - only the replica that works on a cluster makes its members compare their data
 test/unit/kube/namespace-leases.test.ts:
+  - no Lease in default stops the work in another namespace
   - of two operators for all namespaces, one does nothing at all
   - no write begins where another operator can work
   - a renewal that shortens the Lease of a namespace counts also without an answer
@@ -909,3 +910,8 @@ test/unit/cluster/loop-rest.test.ts:
   - no cluster rests while it has an object that no watch reports
 test/unit/process/finished-objects.test.ts:
   - a new operation ends the proof that a cluster has none
+test/unit/kube/limits.test.ts:
+  - a list ends at its limit, before it is in memory
+  - one namespace does not take the workers of the others
+test/unit/cluster/limits.test.ts:
+  - a cluster that the operator has worked on is never refused for the limit of its namespace

@@ -1,11 +1,11 @@
 // The loop of every controller: watches fill a queue, and the queue makes passes, one at a time for each object.
-import { isInEndingNamespace, isRefusal, Throttled } from '../errors.ts';
+import { isInEndingNamespace, isRefusal, isTooLarge, Throttled } from '../errors.ts';
 import type { BackOff } from '../kube/backoff.ts';
 import { monotonicClock } from '../kube/clock.ts';
-import { Watcher, type Change, type Watched } from '../kube/watcher.ts';
+import { Watcher, type Watched, type WatcherOptions } from '../kube/watcher.ts';
 import type { EventRecorder } from '../kube/events.ts';
 import type { Kube, Scope } from '../kube/kube.ts';
-import type { Kind, KubeObject } from '../kube/objects.ts';
+import type { KubeObject } from '../kube/objects.ts';
 import { workersFor, type Priority } from '../kube/lanes.ts';
 import { allOpen, type Shares } from '../kube/own-shares.ts';
 import type { Pressure } from '../kube/pressure.ts';
@@ -14,7 +14,9 @@ import { namespaceIn } from '../kube/share-table.ts';
 import { countedIn, nothingSpent, type Spending } from '../kube/spending.ts';
 import { onceUntilItChanges, whyFields, type Logger } from '../process/log.ts';
 import type { Metrics } from '../process/metrics.ts';
+import type { Budgets } from './budgets.ts';
 import { ParkedKeys } from './parked-keys.ts';
+import { reportTooLarge } from './too-large.ts';
 
 /** What every controller works with. */
 export interface ControllerOptions {
@@ -30,6 +32,7 @@ export interface ControllerOptions {
   readonly worksIn: (namespace: string) => Promise<boolean>;
   /** Throws when a Lease is about to pass to another replica or operator. */
   readonly mayWrite: (namespace: string) => void;
+  readonly budgets: Budgets;
   readonly events: EventRecorder;
   readonly log: Logger;
   readonly metrics: Metrics;
@@ -52,7 +55,8 @@ export interface LoopOptions {
   /** The first one is of the objects that the keys name. */
   readonly watches: readonly Watched[];
   /** A watched object changed. Calls `enqueue` for each object that needs a pass. */
-  readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
+  readonly onChange: WatcherOptions['onChange'];
+  readonly onRestart?: WatcherOptions['onRestart'];
   /** A watch broke and is open again: changes were possibly missed. */
   readonly onGap?: () => void;
   /** Kubernetes refuses the Lease of the namespace, so there is no pass over this object. Resolves to whether it exists. Default: as watched. */
@@ -103,14 +107,19 @@ const elsewhereMs = 15_000;
 /** After a refusal in a namespace that is being deleted. Kubernetes mostly deletes the object before. */
 const endingMs = 5_000;
 
-/** Throws each other error of the pass. */
-async function isRefusedAsEnding(pass: Promise<void>): Promise<boolean> {
+/** After a list that was too large. The client remembers that refusal for half of this time. */
+const tooLargeMs = 60_000;
+
+/** Makes the pass. Resolves to the milliseconds until the next one after a refusal that a back-off does not help with. Throws other errors. */
+async function retryMsAfter(shared: ControllerOptions, { pass, watches }: LoopOptions, key: string) {
   try {
-    await pass;
-    return false;
+    await pass(key);
+    return undefined;
   } catch (error) {
-    if (isInEndingNamespace(error)) return true;
-    throw error;
+    if (isInEndingNamespace(error)) return endingMs;
+    if (!isTooLarge(error) || watches[0] === undefined) throw error;
+    await reportTooLarge(shared, watches[0].kind, key, error);
+    return tooLargeMs;
   }
 }
 
@@ -130,27 +139,24 @@ async function placeOf(
 
 const usual = (): Priority => 'usual';
 
-function queueOf(
-  { kube, worksIn, log, metrics }: ControllerOptions,
-  options: LoopOptions,
-  parked: ParkedKeys,
-  spent: RunningPasses,
-): Queue {
-  const { subject, onRefused, pass, workers = 4, backOff, priorityOf = usual } = options;
+function queueOf(shared: ControllerOptions, options: LoopOptions, parked: ParkedKeys, spent: RunningPasses): Queue {
+  const { kube, worksIn, log, metrics, budgets } = shared;
+  const { subject, onRefused, workers = 4, backOff, priorityOf = usual } = options;
   const exists = async (key: string, refusal: Error): Promise<boolean> =>
     (await onRefused?.(key, refusal)) ?? !parked.isDeleted(key);
   async function run(key: string): Promise<void> {
     const place = await placeOf(key, worksIn, exists);
     if (place === 'nowhere') options.onLeft?.(key);
     if (place === 'elsewhere') queue.later(key, elsewhereMs);
-    if (place === 'here' && (await isRefusedAsEnding(pass(key)))) queue.later(key, endingMs);
+    const retryMs = place === 'here' ? await retryMsAfter(shared, options, key) : undefined;
+    if (retryMs !== undefined) queue.later(key, retryMs);
   }
   const queue: Queue = new Queue({
     clock: monotonicClock,
     run(key) {
-      const spending = nothingSpent();
+      const spending = { ...nothingSpent(), memory: budgets.passes.begin(namespaceIn(key)) };
       spent.set(key, spending);
-      return parked.run(key, () => countedIn(spending, () => run(key)));
+      return parked.run(key, () => countedIn(spending, () => run(key))).finally(() => spending.memory.release());
     },
     workers(priority) {
       const all = options.givesWay?.(priority) === true ? 1 : workersFor(priority, workers);
@@ -176,7 +182,7 @@ function queueOf(
 
 export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop {
   const { kube, events, log, shares = allOpen } = shared;
-  const { subject, watches, onChange, onLeft, onGap = () => undefined } = options;
+  const { subject, watches, onChange, onLeft, onGap = () => undefined, onRestart = () => undefined } = options;
   const stopping = new AbortController();
   const isNews = onceUntilItChanges(monotonicClock);
   const enqueue = (key: string): void => {
@@ -190,11 +196,17 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop
     kube,
     clock: monotonicClock,
     watches,
-    onChange(kind, object, change) {
+    onChange(kind, object, change, bytes) {
       if (kind === watches[0]?.kind) parked.note(keyOf(object), change);
-      onChange(kind, object, change);
+      try {
+        onChange(kind, object, change, bytes);
+      } catch (error) {
+        // Otherwise one odd object would break the watch of all namespaces, again and again.
+        log.error({ kind: kind.kind, object: keyOf(object), err: error }, 'change not handled');
+      }
     },
     onGap,
+    onRestart,
     onError({ kind }, error) {
       if (isNews(kind, String(error))) log.info({ kind, ...whyFields(error) }, 'watch broke, trying again');
     },

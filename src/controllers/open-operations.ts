@@ -50,9 +50,9 @@ export class OpenOperations {
     const known = this.#watched(namespace);
     if (cached && known.busy?.has(name) === false) return [];
     const { heard } = known;
-    const found = await orUnknown(kube.list(etcdOperations, { namespace, cached }));
+    const found = await orUnknown(kube.list(etcdOperations, { namespace, cached, where: isOpen }));
     if (found === undefined) return [];
-    const open = found.items.filter(isOpen);
+    const open = found.items;
     if (known.heard === heard) known.busy = new Set(open.map(({ spec }) => spec.clusterName));
     return open.filter(({ spec }) => spec.clusterName === name);
   }

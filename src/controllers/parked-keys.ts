@@ -23,8 +23,10 @@ export class ParkedKeys {
   readonly #parked = new Set<string>();
   /** Only with `onLeft`. */
   readonly #admitted = new Set<string>();
-  /** When each object was deleted, the oldest first. */
-  readonly #deleted = new Map<string, number>();
+  /** The keys whose objects the watch has reported. */
+  readonly #existing = new Set<string>();
+  /** Since when each other key has had no object, the oldest first. A label can name any object, so these keys expire. */
+  readonly #missing = new Map<string, { readonly since: number; readonly isDeleted: boolean }>();
 
   constructor(options: ParkingOptions) {
     this.#options = options;
@@ -33,6 +35,7 @@ export class ParkedKeys {
 
   /** False: the key is parked. */
   admits(key: string): boolean {
+    if (!this.#existing.has(key) && !this.#missing.has(key)) this.#noteMissing(key, false);
     const isOpen = this.#options.shares.isOpen(namespaceIn(key));
     if (!isOpen) this.#parked.add(key);
     else if (this.#options.onLeft !== undefined) this.#admitted.add(key);
@@ -46,19 +49,24 @@ export class ParkedKeys {
 
   /** The object that the key names has changed. */
   note(key: string, change: Change): void {
-    this.#deleted.delete(key);
-    if (change !== 'DELETED') return;
+    this.#missing.delete(key);
+    if (change !== 'DELETED') return void this.#existing.add(key);
+    this.#existing.delete(key);
+    this.#noteMissing(key, true);
+  }
+
+  #noteMissing(key: string, isDeleted: boolean): void {
     const now = this.#options.clock.now();
-    this.#deleted.set(key, now);
-    for (const [old, at] of this.#deleted) {
-      if (now - at < deletedMs) return;
-      for (const keys of [this.#deleted, this.#parked, this.#admitted]) keys.delete(old);
+    this.#missing.set(key, { since: now, isDeleted });
+    for (const [old, { since }] of this.#missing) {
+      if (now - since < deletedMs) return;
+      for (const keys of [this.#missing, this.#parked, this.#admitted]) keys.delete(old);
     }
   }
 
   /** The watch has lately reported the deletion of its object. */
   isDeleted(key: string): boolean {
-    return this.#deleted.has(key);
+    return this.#missing.get(key)?.isDeleted === true;
   }
 
   #opened(among: Among): void {

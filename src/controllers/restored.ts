@@ -6,10 +6,9 @@ import type { Kube } from '../kube/kube.ts';
 /** The names of the EtcdSnapshots whose data a cluster still needs: an open EtcdOperation, or a cluster that has not started yet, names them. */
 export async function restoredNow(kube: Kube, namespace: string): Promise<readonly string[]> {
   const [operations, clusters] = await Promise.all([
-    kube.list(etcdOperations, { namespace }),
-    kube.list(etcdClusters, { namespace }),
+    kube.list(etcdOperations, { namespace, where: ({ status }) => status?.completionTime === undefined }),
+    kube.list(etcdClusters, { namespace, where: (cluster) => openRestore(cluster) !== undefined }),
   ]);
-  const open = operations.items.filter(({ status }) => status?.completionTime === undefined);
-  const restores = [...open.map(({ spec }) => spec.restore), ...clusters.items.map(openRestore)];
+  const restores = [...operations.items.map(({ spec }) => spec.restore), ...clusters.items.map(openRestore)];
   return restores.flatMap((restore) => restore?.snapshotName ?? []);
 }

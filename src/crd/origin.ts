@@ -33,15 +33,26 @@ export function missingNote({ metadata }: KubeObject, location?: Place): string 
   return same(originIn(parsed(notes[annotations.origin])), noted) ? undefined : JSON.stringify(noted);
 }
 
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** The annotation of `kubectl apply`, reduced to what `notedOrigin` reads. Empty unless it has an exported object. */
+export function exportedOrigin(notes: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  const origin = originInExport(notes);
+  if (origin === undefined) return {};
+  const { location, ...metadata } = origin;
+  return { [lastApplied]: JSON.stringify({ metadata, status: { location } }) };
+}
+
+function originInExport(notes: Readonly<Record<string, string>>): Origin | undefined {
+  const { metadata, status } = parsed(notes[lastApplied]);
+  const { location, incompleteLocation } = Object(status);
+  return originIn({ ...Object(metadata), location: location ?? incompleteLocation });
+}
+
 /** By our note, or by what `kubectl apply` has kept of an exported object. */
 function notedOrigin({ metadata }: KubeObject): Origin | undefined {
   const notes = metadata?.annotations ?? {};
-  const { metadata: exported, status } = parsed(notes['kubectl.kubernetes.io/last-applied-configuration']);
-  const { location, incompleteLocation } = Object(status);
-  return (
-    originIn(parsed(notes[annotations.origin])) ??
-    originIn({ ...Object(exported), location: location ?? incompleteLocation })
-  );
+  return originIn(parsed(notes[annotations.origin])) ?? originInExport(notes);
 }
 
 /** Undefined also if somebody has used the object as a template for one with another name. */

@@ -1,6 +1,7 @@
 // One long-lived gRPC connection for each address and server name, with the identity of the member that answers.
 import { Client, connectivityState, type ClientOptions } from '@grpc/grpc-js';
 import { isIP } from 'node:net';
+import { maxAnswerBytes } from './bounded-text.ts';
 import { clientPort } from './arguments.ts';
 import { credentialsOf, identityFor, type FindIdentity, type Identity as Certificate } from './credentials.ts';
 import type { Endpoint } from './etcd.ts';
@@ -136,7 +137,7 @@ export class Connections {
     if (now !== undefined && now !== before) return now.connection;
     if (now !== undefined) this.retire(now.connection);
     const group = this.#groupOf(at);
-    const connection = new Connection(at, certificate, {}, group.shared);
+    const connection = new Connection(at, certificate, boundedAnswers, group.shared);
     const open = { at, connection, certificate, group, triedAt: now?.triedAt ?? Date.now() };
     this.#open.set(key, open);
     group.members.add(open);
@@ -200,6 +201,9 @@ function target({ host, port = clientPort }: Endpoint): string {
   if (family === 0) return `dns:${host}:${port}`;
   return family === 6 ? `ipv6:[${host}]:${port}` : `ipv4:${host}:${port}`;
 }
+
+/** For calls that carry no data. The author of an EtcdCluster chooses its image, and so what its members answer. */
+const boundedAnswers: ClientOptions = { 'grpc.max_receive_message_length': maxAnswerBytes };
 
 function options(serverName: string): ClientOptions {
   return {

@@ -2,8 +2,8 @@
 // The cluster version comes from /version: after a start from a raft snapshot, the metrics do not have it.
 import { Agent, get, type IncomingMessage, type RequestOptions } from 'node:http';
 import { Agent as SecureAgent, get as getSecurely } from 'node:https';
-import { text } from 'node:stream/consumers';
 import { EtcdError } from '../errors.ts';
+import { boundedText } from './bounded-text.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
 import { clientPort, metricsPort } from './arguments.ts';
 import { contextOf, type Identity } from './credentials.ts';
@@ -130,8 +130,9 @@ export async function fetchAnswer(wanted: Wanted, milliseconds: number) {
       at.serverName,
       identity,
     );
-    return { status: response.statusCode ?? 0, text: await text(response) };
+    return { status: response.statusCode ?? 0, text: await boundedText(response) };
   } catch (error) {
+    if (error instanceof RangeError) throw new EtcdError('Refused', `${nameOf(wanted)}: ${error.message}`);
     if (!signal.aborted) throw error;
     const words = `${nameOf(wanted)}: no answer within ${milliseconds} ms`;
     throw new EtcdError('DeadlineExceeded', words, { cause: error });

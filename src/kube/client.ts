@@ -1,22 +1,31 @@
 // The real Kube: nine verbs over one connection pool, objects as raw JSON. It keeps no objects, and repeats no writes.
 import { KubeError, Throttled } from '../errors.ts';
+import { sizeOf } from '../values/size-of.ts';
 import { monotonicClock } from './clock.ts';
 import { KnownVersions } from './known-versions.ts';
 import type { Deletion, Kube, List, ListOptions, Name, Patch, Subresource, WatchEvent, WatchOptions } from './kube.ts';
-import { pods, type Kind, type KubeObject } from './objects.ts';
-import { collectionPath, objectPath, selectorOf, type Query } from './paths.ts';
+import { unlimited, type Limits as MemoryLimits } from './limits.ts';
+import { largeBytes, ListReader } from './list-reader.ts';
+import { leases, pods, type Kind, type KubeObject } from './objects.ts';
+import { collectionPath, objectPath, selectorOf, selectorsOf, type Query } from './paths.ts';
 import { Pressure } from './pressure.ts';
-import { Connection, type Call, type ConnectionOptions } from './request.ts';
-import { asKubeRequest } from './spending.ts';
+import { asText, Connection, type Call, type ConnectionOptions, type Reader } from './request.ts';
+import { asKubeRequest, passMemory } from './spending.ts';
 import { eventsOf } from './watch-stream.ts';
 
 export type Verb = keyof Kube;
+
+type Trim = <T extends KubeObject>(object: T) => T;
 
 export interface KubeOptions extends ConnectionOptions {
   /** The owner of written fields. Default: etcd-operator. */
   readonly fieldManager?: string;
   /** Ends a silent watch after this time. Opening the next one shows whether the server lives. Default: 80 s. */
   readonly watchQuietMs?: number;
+  /** What is kept of each object that the API server sends. Default: all. */
+  readonly trim?: Trim;
+  /** For lists. Default: none. */
+  readonly memory?: MemoryLimits;
   /** Called after every request, and after the head of a watch. `code` is OK or a KubeCode. */
   readonly observeCall?: (verb: Verb, kind: string, seconds: number, code: string) => void;
 }
@@ -49,7 +58,9 @@ export async function createKube(options: KubeOptions): Promise<KubeClient> {
   const connection = await Connection.open(options);
   const versions = new KnownVersions();
   const pressure = new Pressure(monotonicClock);
-  const client = (limits: Limits) => new Client({ connection, versions, pressure }, limits, options);
+  const { trim = (object) => object, memory = unlimited } = options;
+  const lists = new ListReader(memory, monotonicClock, trim);
+  const client = (limits: Limits) => new Client({ connection, versions, pressure, lists, trim }, limits, options);
   return Object.assign(client({}), {
     pressure,
     within: client,
@@ -62,6 +73,8 @@ interface Shared {
   readonly connection: Connection;
   readonly versions: KnownVersions;
   readonly pressure: Pressure;
+  readonly lists: ListReader;
+  readonly trim: Trim;
 }
 
 type Request = Omit<Call, 'what' | 'deadlineMs'>;
@@ -70,15 +83,19 @@ class Client implements Kube {
   readonly #connection: Connection;
   readonly #versions: KnownVersions;
   readonly #pressure: Pressure;
+  readonly #lists: ListReader;
+  readonly #trim: Trim;
   readonly #limits: Limits;
   readonly #fieldManager: string;
   readonly #watchQuietMs: number;
   readonly #observe: KubeOptions['observeCall'];
 
-  constructor({ connection, versions, pressure }: Shared, limits: Limits, options: KubeOptions) {
+  constructor({ connection, versions, pressure, lists, trim }: Shared, limits: Limits, options: KubeOptions) {
     this.#connection = connection;
     this.#versions = versions;
     this.#pressure = pressure;
+    this.#lists = lists;
+    this.#trim = trim;
     this.#limits = limits;
     this.#fieldManager = options.fieldManager ?? 'etcd-operator';
     this.#watchQuietMs = options.watchQuietMs ?? 80_000;
@@ -86,7 +103,10 @@ class Client implements Kube {
   }
 
   async get<T extends KubeObject>(kind: Kind<T>, at: Name): Promise<T> {
-    return JSON.parse(await this.#send('get', kind, at, { method: 'GET', path: objectPath(kind, at) }));
+    const object = await this.#object('get', kind, at, { method: 'GET', path: objectPath(kind, at) });
+    // Many passes share one renewal of a Lease, so it must not wait for one of them.
+    if (kind.kind !== leases.kind) await passMemory()?.add(sizeOf(object));
+    return object;
   }
 
   async list<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<List<T>> {
@@ -94,7 +114,7 @@ class Client implements Kube {
     const cached = known === undefined ? undefined : await this.#listCached(kind, options, known);
     if (cached !== undefined) return cached;
     const prove = this.#versions.listing(kind);
-    const list = await this.#listAll(kind, options);
+    const list = await this.#pages(kind, options, { limit: pageSize });
     prove(list.resourceVersion);
     return list;
   }
@@ -102,14 +122,13 @@ class Client implements Kube {
   /** The cache has no pages. Undefined if the cache is too old. */
   async #listCached<T extends KubeObject>(
     kind: Kind<T>,
-    scope: ListOptions<T>,
+    options: ListOptions<T>,
     known: string,
   ): Promise<List<T> | undefined> {
-    const notOlder = { resourceVersion: known, resourceVersionMatch: 'NotOlderThan' };
     try {
-      const { items, metadata } = await this.#page(kind, scope, { ...notOlder, labelSelector: selectorOf(scope) });
-      this.#versions.heard(kind, metadata.resourceVersion);
-      return { items, resourceVersion: metadata.resourceVersion };
+      const list = await this.#pages(kind, options, { resourceVersion: known, resourceVersionMatch: 'NotOlderThan' });
+      this.#versions.heard(kind, list.resourceVersion);
+      return list;
     } catch (error) {
       if (!(error instanceof KubeError) || error.code !== 'NotCached') throw error;
       this.#versions.avoid(kind);
@@ -117,22 +136,14 @@ class Client implements Kube {
     }
   }
 
-  async #listAll<T extends KubeObject>(kind: Kind<T>, scope: ListOptions<T>): Promise<List<T>> {
-    const items: T[] = [];
+  async #pages<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>, query: Query): Promise<List<T>> {
+    const { items, page } = await this.#lists.begin(kind, options);
     for (let token: string | undefined; ;) {
-      const query = { limit: pageSize, labelSelector: selectorOf(scope), continue: token };
-      const page = await this.#page(kind, scope, query);
-      items.push(...page.items);
-      token = page.metadata.continue || undefined;
-      if (token === undefined) return { items, resourceVersion: page.metadata.resourceVersion };
+      const path = collectionPath(kind, options, { ...query, ...selectorsOf(options), continue: token });
+      const metadata = await this.#send('list', kind, options, { method: 'GET', path, read: page });
+      token = metadata.continue || undefined;
+      if (token === undefined) return { items, resourceVersion: metadata.resourceVersion };
     }
-  }
-
-  async #page<T extends KubeObject>(kind: Kind<T>, scope: ListOptions<T>, query: Query): Promise<Page<T>> {
-    const path = collectionPath(kind, scope, query);
-    const { items, metadata }: Page<T> = JSON.parse(await this.#send('list', kind, scope, { method: 'GET', path }));
-    const whole = items.map((item) => ({ apiVersion: kind.apiVersion, kind: kind.kind, ...item }));
-    return { items: scope.brief === undefined ? whole : whole.map(scope.brief), metadata };
   }
 
   async create<T extends KubeObject>(kind: Kind<T>, object: T): Promise<T> {
@@ -172,7 +183,7 @@ class Client implements Kube {
 
   async log(at: Name, container: string, lastLines?: number): Promise<string> {
     const path = objectPath(pods, at, { container, limitBytes: mostLogBytes, tailLines: lastLines }, 'log');
-    return this.#send('log', pods, at, { method: 'GET', path });
+    return this.#send('log', pods, at, { method: 'GET', path, read: asText });
   }
 
   async *watch<T extends KubeObject>(kind: Kind<T>, options: WatchOptions): AsyncGenerator<WatchEvent<T>> {
@@ -194,7 +205,7 @@ class Client implements Kube {
       );
       for await (const event of eventsOf<T>(what, answer, { signal, quietMs: this.#watchQuietMs })) {
         if ('object' in event) this.#versions.heard(kind, event.object.metadata?.resourceVersion);
-        yield event;
+        yield 'object' in event ? { ...event, object: this.#trim(event.object) } : event;
       }
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -204,7 +215,7 @@ class Client implements Kube {
   /** After a failure, the object has possibly changed. */
   async #write<T extends KubeObject>(verb: Verb, kind: Kind<T>, at: Name, call: Request): Promise<T> {
     try {
-      const written: T = JSON.parse(await this.#send(verb, kind, at, call));
+      const written = await this.#object(verb, kind, at, call);
       this.#versions.heard(kind, written.metadata?.resourceVersion);
       return written;
     } catch (error) {
@@ -215,16 +226,21 @@ class Client implements Kube {
 
   /** The answer has no resourceVersion. */
   async #remove(verb: Verb, kind: Kind<KubeObject>, at: Name, call: Request): Promise<void> {
-    await this.#send(verb, kind, at, call).finally(() => this.#versions.forget(kind));
+    await this.#send(verb, kind, at, { ...call, read: asText }).finally(() => this.#versions.forget(kind));
   }
 
-  #send(verb: Verb, kind: Kind<KubeObject>, at: Partial<Name>, call: Request): Promise<string> {
+  async #object<T extends KubeObject>(verb: Verb, kind: Kind<T>, at: Name, call: Request): Promise<T> {
+    return this.#trim<T>(JSON.parse(await this.#send(verb, kind, at, { ...call, read: asText })));
+  }
+
+  #send<R>(verb: Verb, kind: Kind<KubeObject>, at: Partial<Name>, call: Request & { read: Reader<R> }): Promise<R> {
     const what = describe(verb, kind, at);
-    return this.#observed(verb, kind, () => {
+    return this.#observed(verb, kind, (size) => {
+      const read: Reader<R> = (chunks) => call.read(counted(chunks, size));
       const limited = Math.min(this.#limits.deadlineMs ?? deadlineMs, this.#writingMs(call.method, at));
       if (limited <= 0)
         throw new KubeError('Unavailable', `${what}: not sent, because another replica or operator can work there now`);
-      return asKubeRequest(() => this.#connection.send({ ...call, what, deadlineMs: limited }), verb === 'log');
+      return asKubeRequest(() => this.#connection.send({ ...call, what, deadlineMs: limited }, read), verb === 'log');
     });
   }
 
@@ -233,11 +249,11 @@ class Client implements Kube {
     return method === 'GET' || mayWriteUntil === undefined ? Infinity : mayWriteUntil(namespace) - performance.now();
   }
 
-  async #observed<R>(verb: Verb, { kind }: Kind<KubeObject>, run: () => Promise<R>): Promise<R> {
-    const startedAt = performance.now();
+  async #observed<R>(verb: Verb, { kind }: Kind<KubeObject>, run: (size: { bytes: number }) => Promise<R>): Promise<R> {
+    const [startedAt, size] = [performance.now(), { bytes: 0 }];
     let code = 'OK';
     try {
-      return await run();
+      return await run(size);
     } catch (error) {
       code = error instanceof KubeError ? error.code : 'Unavailable';
       // A server that cannot fill its cache of one kind refuses each watch of it, and has no other trouble.
@@ -245,15 +261,18 @@ class Client implements Kube {
       throw error;
     } finally {
       const ms = performance.now() - startedAt;
-      if (verb === 'get' || verb === 'list') this.#pressure.noteRead(ms);
+      // A large answer says nothing about the server, and one namespace could slow all others down with it.
+      if ((verb === 'get' || verb === 'list') && size.bytes < largeBytes) this.#pressure.noteRead(ms);
       this.#observe?.(verb, kind, ms / 1000, code);
     }
   }
 }
 
-interface Page<T> {
-  readonly items: readonly T[];
-  readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
+async function* counted(chunks: AsyncIterable<Uint8Array>, size: { bytes: number }): AsyncGenerator<Uint8Array> {
+  for await (const chunk of chunks) {
+    size.bytes += chunk.length;
+    yield chunk;
+  }
 }
 
 function placeOf(object: KubeObject): Name {

@@ -46,6 +46,9 @@ const refillMs = 60_000;
 /** With more than this in the queue, the API server is slow or away. Later Events wait for their next repeat. Warnings have room of their own. */
 const maxWaiting = { Normal: 200, Warning: 400 };
 
+/** A namespace with fewer Events in the queue has more room. So one namespace cannot displace the Events of all others. */
+const fewWaiting = 20;
+
 /** The longest name that the API server accepts. */
 const maxName = 253;
 
@@ -79,7 +82,8 @@ class Recorder {
   readonly #series = new Map<string, Series>();
   readonly #budgets = new Map<string, Budget>();
   #sending: Promise<void> = Promise.resolve();
-  #waiting = 0;
+  /** The namespace of each Event in the queue, the oldest first. */
+  readonly #waiting: string[] = [];
   /** The API server has too many requests: until then, it gets only Warnings. */
   #quietUntil = -Infinity;
   #forgottenAt = -Infinity;
@@ -130,15 +134,17 @@ class Recorder {
   #send(series: Series): void {
     const { clock } = this.#options;
     const type = series.event.type === 'Warning' ? 'Warning' : 'Normal';
-    if (this.#waiting >= maxWaiting[type]) return;
-    this.#waiting += 1;
+    const { namespace = '' } = series.event.metadata ?? {};
+    const hasFew = this.#waiting.filter((each) => each === namespace).length < fewWaiting;
+    if (this.#waiting.length >= maxWaiting[type] + (hasFew ? maxWaiting.Warning : 0)) return;
+    this.#waiting.push(namespace);
     this.#sending = this.#sending
       .then(() => (type === 'Normal' && clock.now() < this.#quietUntil ? undefined : this.#write(series)))
       .catch((error: unknown) => {
         if (error instanceof Throttled) this.#quietUntil = clock.now() + error.retryAfterMs;
         this.#options.onError?.(error);
       })
-      .finally(() => (this.#waiting -= 1));
+      .finally(() => void this.#waiting.shift());
   }
 
   async #write(series: Series): Promise<void> {

@@ -20,8 +20,14 @@ export interface ListOptions<T> extends Scope {
    * lacks changes of others in the last milliseconds.
    */
   readonly cached?: boolean;
-  /** What is kept of each item. A long list comes in pages, so it is never in memory as a whole. */
+  /** In a list of all namespaces: those that the API server leaves out. */
+  readonly exceptNamespaces?: readonly string[];
+  /** Which items are kept. Items are read one by one, so a list is never in memory as a whole. */
+  readonly where?: (item: T) => boolean;
+  /** What is kept of each item. */
   readonly brief?: (item: T) => T;
+  /** The list fails with TooLarge if the kept items take more memory. Default: the limit of the client. */
+  readonly maxBytes?: number;
 }
 
 export interface List<T> {
@@ -32,7 +38,8 @@ export interface List<T> {
 export type WatchEvent<T> =
   /** Always the first event. From now on the watch misses no change. Without a resourceVersion, it can miss earlier changes. */
   | { readonly type: 'OPEN' }
-  | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED'; readonly object: T }
+  /** `bytes`: the size of the whole object, as the API server sends it. */
+  | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED'; readonly object: T; readonly bytes?: number }
   /** The server reports that it lives, and its current resourceVersion. */
   | { readonly type: 'BOOKMARK'; readonly resourceVersion: string };
 

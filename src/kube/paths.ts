@@ -1,5 +1,5 @@
 // The URLs of objects at the API server. Pure.
-import type { Name, Scope, Subresource } from './kube.ts';
+import type { ListOptions, Name, Scope, Subresource } from './kube.ts';
 
 /** The part of a Kind that its URL needs. */
 export interface Resource {
@@ -30,6 +30,11 @@ export function objectPath(
 export function selectorOf({ labels = {} }: Scope): string | undefined {
   const terms = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
   return terms.length === 0 ? undefined : terms.join(',');
+}
+
+export function selectorsOf(options: Pick<ListOptions<unknown>, 'labels' | 'exceptNamespaces'>): Query {
+  const terms = (options.exceptNamespaces ?? []).map((namespace) => `metadata.namespace!=${namespace}`);
+  return { labelSelector: selectorOf(options), fieldSelector: terms.length === 0 ? undefined : terms.join(',') };
 }
 
 function queryString(query: Query): string {

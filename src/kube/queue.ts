@@ -88,10 +88,12 @@ export class Queue {
     return this.#lanes.depth();
   }
 
-  /** For how long the next key of this priority has been due. 0: no key waits. */
+  /** For how long the oldest key of this priority has been due. 0: no key waits. */
   lagMs(priority: Priority): number {
     const now = this.#clock.now();
-    return now - (this.#entries.get(this.#lanes.first(priority) ?? '')?.due ?? now);
+    return this.#lanes
+      .firsts(priority)
+      .reduce((ms, key) => Math.max(ms, now - (this.#entries.get(key)?.due ?? now)), 0);
   }
 
   /** Number of keys that have a pass now or later. */

@@ -65,13 +65,13 @@ export class Connection {
   }
 
   /** The body of a successful answer. All others are KubeErrors. */
-  async send(call: Call): Promise<string> {
+  async send<R>(call: Call, read: Reader<R>): Promise<R> {
     using limit = new Limit(call);
     const answer = await this.#open(call, limit.signal);
-    const text = await readAll(call, answer, limit.signal);
-    if (!isGood(answer)) throw await this.#errorOf(call, answer, text);
+    if (!isGood(answer)) throw await this.#errorOf(call, answer, await readAll(call, answer, limit.signal));
+    const body = await readWith(read, call, answer, limit.signal);
     this.#wasKnown = true;
-    return text;
+    return body;
   }
 
   /** A successful answer with an open body. The caller must read it to the end, or destroy it. */
@@ -182,11 +182,20 @@ class Limit {
   }
 }
 
-async function readAll({ what }: Call, answer: IncomingMessage, signal: AbortSignal): Promise<string> {
+export type Reader<R> = (chunks: AsyncIterable<Uint8Array>) => Promise<R>;
+
+export async function asText(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+  const parts: Uint8Array[] = [];
+  for await (const part of chunks) parts.push(part);
+  return Buffer.concat(parts).toString('utf8');
+}
+
+const readAll = (call: Call, answer: IncomingMessage, signal: AbortSignal): Promise<string> =>
+  readWith(asText, call, answer, signal);
+
+async function readWith<R>(read: Reader<R>, { what }: Call, answer: IncomingMessage, signal: AbortSignal): Promise<R> {
   try {
-    const parts: Buffer[] = [];
-    for await (const part of answer) parts.push(part);
-    return Buffer.concat(parts).toString('utf8');
+    return await read(answer);
   } catch (error) {
     throw unavailable(what, 'the answer broke off', error, signal);
   }

@@ -1,6 +1,7 @@
 // What one pass asks of Kubernetes and etcd. The clients count for the pass that they run in, so no read and no step needs to know of it.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { monotonicClock } from './clock.ts';
+import type { PassMemory } from './pass-budget.ts';
 
 export interface Spending {
   kubeRequests: number;
@@ -9,6 +10,8 @@ export interface Spending {
   etcdCalls: number;
   /** When the pass began, or its last request or call ended, with any result. By the monotonic clock. */
   progressAt: number;
+  /** Absent: the pass can hold any amount. */
+  memory?: PassMemory | undefined;
 }
 
 const running = new AsyncLocalStorage<Spending>();
@@ -21,6 +24,9 @@ export const nothingSpent = (): Spending => ({
 });
 
 export const countedIn = <T>(spending: Spending, pass: () => T): T => running.run(spending, pass);
+
+/** Of the pass that the caller runs in. */
+export const passMemory = (): PassMemory | undefined => running.getStore()?.memory;
 
 /** `isForKubelet`: the API server only passes the request on, and one node makes it slow. */
 export async function asKubeRequest<T>(send: () => Promise<T>, isForKubelet: boolean): Promise<T> {

@@ -30,7 +30,7 @@ export async function* eventsOf<T extends KubeObject>(
       const { type, object }: WireEvent<T> = JSON.parse(line);
       if (type === 'ERROR') throw watchRefusal(what, object);
       if (type === 'BOOKMARK') yield { type, resourceVersion: object.metadata?.resourceVersion ?? '' };
-      else yield { type, object };
+      else yield { type, object, bytes: line.length };
     }
   } catch (error) {
     if (!isQuiet) throw unavailable(what, 'the stream broke off', error, signal);

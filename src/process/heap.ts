@@ -1,10 +1,10 @@
 // How the operator divides memory and CPU in V8. The reasons: docs/decisions/0039-clusters-at-rest.md
+import { totalmem } from 'node:os';
 import v8 from 'node:v8';
+import { MiB } from '../values/size-of.ts';
 
 /** The image starts Node with it. */
 const smallYoung = '--max-semi-space-size=2';
-
-const MiB = 1024 ** 2;
 
 /** By the memory limit that has room for them. Most objects of a pass then end before V8 moves them, also while many passes run. */
 const youngSizes = [
@@ -18,6 +18,9 @@ export function flagsWithin(limitBytes: number, flags: readonly string[]): reado
   const young = youngSizes.find(({ fromBytes }) => limitBytes === 0 || limitBytes >= fromBytes);
   return flags.flatMap((flag) => (flag === smallYoung ? (young?.flags ?? flag) : flag));
 }
+
+/** In bytes: the limit of the container, or else the memory of the machine. */
+export const memoryLimit = (): number => Math.min(process.constrainedMemory() || Infinity, totalmem());
 
 /** An agent has a memory limit of its own. */
 export function flagsOfAgents(flags: readonly string[]): readonly string[] {

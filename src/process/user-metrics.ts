@@ -1,20 +1,24 @@
 // The status of each EtcdUser as metrics. Their names are a contract: alerts depend on them.
 import { Gauge, type Registry } from 'prom-client';
-import type { EtcdUserStatus } from '../crd/etcduser.ts';
 import { milliseconds } from '../values/time.ts';
+
+export interface UserState {
+  readonly isReady: boolean;
+  readonly certificateExpiryTime: string | undefined;
+}
 
 interface Metric {
   /** After `etcd_operator_user_`. */
   readonly name: string;
   readonly help: string;
-  readonly of: (status: EtcdUserStatus) => number | undefined;
+  readonly of: (state: UserState) => number | undefined;
 }
 
 const metrics: readonly Metric[] = [
   {
     name: 'ready',
     help: '1 while the login in the Secret works, otherwise 0.',
-    of: ({ conditions = [] }) => Number(conditions.some(({ type, status }) => type === 'Ready' && status === 'True')),
+    of: ({ isReady }) => Number(isReady),
   },
   {
     name: 'certificate_expiry_timestamp_seconds',
@@ -30,11 +34,11 @@ export function userGauges(registers: Registry[]) {
     gauge: new Gauge({ name: `etcd_operator_user_${name}`, help, labelNames, registers }),
   }));
   return {
-    /** Sets the gauges of one EtcdUser (`namespace/name`). Without a status: removes them. */
-    set: (key: string, status: EtcdUserStatus | undefined): void => {
+    /** Sets the gauges of one EtcdUser (`namespace/name`). Without a state: removes them. */
+    set: (key: string, state: UserState | undefined): void => {
       const [namespace = '', name = ''] = key.split('/');
       for (const { of, gauge } of gauges) {
-        const value = status && of(status);
+        const value = state && of(state);
         if (value === undefined) gauge.remove({ namespace, name });
         else gauge.set({ namespace, name }, value);
       }

@@ -8,6 +8,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
+import { budgetsWithin } from '../../src/controllers/budgets.ts';
 import type { Controller } from '../../src/controllers/loop.ts';
 import { startUsers } from '../../src/controllers/user/controller.ts';
 import type { EtcdUser } from '../../src/crd/etcduser.ts';
@@ -88,6 +89,7 @@ beforeAll(async () => {
     kube: operator,
     writer: operator,
     namespaces: [],
+    budgets: budgetsWithin(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: createEventRecorder({ kube: operator, clock: monotonicClock, instance: 'test' }),

@@ -1,5 +1,7 @@
 // The controller of EtcdUsers beside that of certificates. The test writes what the controller of the cluster would: its status and its notes.
 import { X509Certificate } from 'node:crypto';
+import { budgetsWithin } from '../../src/controllers/budgets.ts';
+import type { UserSizes } from '../../src/controllers/user-sizes.ts';
 import { reconcileUser } from '../../src/controllers/user/controller.ts';
 import { userSources } from '../../src/controllers/user/offer.ts';
 import { accessOf } from '../../src/crd/access.ts';
@@ -58,14 +60,17 @@ export const valuesOf = ({ data }: Secret): Record<string, string> =>
 export class Bindings extends Passes {
   readonly ground: Ground;
   readonly certificates: Certificates;
+  readonly userSizes: UserSizes;
   /** Where the EtcdUser of the test is. */
   at = tenant;
 
   constructor(ground = new Ground(), around?: Around, namespaces: readonly string[] = []) {
+    const budgets = budgetsWithin();
     const sources = () =>
-      userSources({ kube: ground.kube, now: () => ground.now, namespaces, onGone: () => undefined });
+      userSources({ kube: ground.kube, now: () => ground.now, namespaces, budgets, onGone: () => undefined });
     super(ground, (ports, key) => reconcileUser({ ...ports, sources: sources() }, key), around);
     this.ground = ground;
+    this.userSizes = budgets.userSizes;
     this.certificates = new Certificates(ground);
   }
 

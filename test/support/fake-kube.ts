@@ -243,7 +243,11 @@ function viewOf(server: FakeServer, manager: string, pass: Through): Kube {
     get: async (kind, at) => frozen(through(call('get', kind, at), () => server.get(kind, at))),
     async list<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>) {
       const list: List<T> = frozen(through(call('list', kind, {}), () => server.list(kind, options)));
-      return options.brief === undefined ? list : { ...list, items: list.items.map(options.brief) };
+      const { exceptNamespaces = [], where = () => true, brief = (item) => item } = options;
+      const items = list.items.filter(
+        (item) => !exceptNamespaces.includes(item.metadata?.namespace ?? '') && where(item),
+      );
+      return { ...list, items: items.map(brief) };
     },
     create: async (kind, object) =>
       frozen(through(call('create', kind, whole(object)), () => server.create(kind, object))),

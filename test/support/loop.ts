@@ -4,6 +4,7 @@ import type { EtcdCluster } from '../../src/crd/etcdcluster.ts';
 import { etcdClusters, etcdUsers } from '../../src/crd/kinds.ts';
 import { Memory } from '../../src/controllers/cluster/memory.ts';
 import { reconcileCluster, type Ports } from '../../src/controllers/cluster/reconcile.ts';
+import { UserSizes } from '../../src/controllers/user-sizes.ts';
 import type { Etcd } from '../../src/etcd/etcd.ts';
 import type { Kube } from '../../src/kube/kube.ts';
 import type { Told } from '../../src/kube/events.ts';
@@ -142,6 +143,8 @@ export interface Traits {
   readonly defaultVersion?: string;
   /** The namespaces that it watches. Default: all. */
   readonly namespaces?: readonly string[];
+  /** Default: the EtcdUsers of no namespace are too large. */
+  readonly userSizes?: UserSizes;
   /** For the names and the token that it gives. */
   readonly random?: (bytes: number) => Uint8Array;
   /** Default: that of the ground, where each client with TLS is root. */
@@ -190,6 +193,7 @@ export class Operator {
     {
       forgetsSteps = false,
       namespaces = [],
+      userSizes = new UserSizes(),
       random,
       etcd: client = () => this.#ground.etcd,
       defaultVersion = settings.defaultVersion,
@@ -213,6 +217,7 @@ export class Operator {
         settings: { ...settings, defaultVersion },
         agents,
         namespaces,
+        userSizes,
         now: () => this.#ground.now,
         ...(random === undefined ? {} : { random }),
       },

@@ -1,5 +1,6 @@
 // While Kubernetes refuses the Lease of a namespace, each controller tries again for its objects there.
 import { expect, test } from '@jest/globals';
+import { budgetsWithin } from '../../src/controllers/budgets.ts';
 import { keyOf, startLoop, type Loop } from '../../src/controllers/loop.ts';
 import { KubeError } from '../../src/errors.ts';
 import { pods } from '../../src/kube/objects.ts';
@@ -19,6 +20,7 @@ test('but not for one that was deleted', async () => {
       kube,
       writer: kube,
       namespaces: [],
+      budgets: budgetsWithin(),
       worksIn(namespace) {
         if (namespace === 'deleted') tried.resolve();
         return Promise.reject(new KubeError('Forbidden', 'leases is forbidden: exceeded quota'));

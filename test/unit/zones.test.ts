@@ -46,7 +46,13 @@ const zones: Readonly<Record<string, Zone>> = {
   [`${cluster}/observed`]: { imports: [...objects, ...agent, 'src/process', `${cluster}/desired`], pure: true },
   [`${cluster}/assess`]: { imports: records, pure: true },
   [`${cluster}/observe`]: {
-    imports: [...records, `${cluster}/assess`, 'src/agent/standby/ask-feeder.ts', 'src/controllers/open-operations.ts'],
+    imports: [
+      ...records,
+      `${cluster}/assess`,
+      'src/agent/standby/ask-feeder.ts',
+      'src/controllers/open-operations.ts',
+      'src/controllers/cluster-users.ts',
+    ],
   },
   [`${cluster}/steps`]: { imports: [...records, `${cluster}/assess`], pure: true },
   [`${cluster}/gates`]: { imports: [...records, `${cluster}/assess`, `${cluster}/steps`], pure: true },

@@ -1,6 +1,6 @@
 // How the operator asks the feeder, and gives it orders.
-import { text } from 'node:stream/consumers';
 import { EtcdError } from '../../errors.ts';
+import { boundedText } from '../../etcd/bounded-text.ts';
 import type { AddressedOrder, FeederState } from './feed-task.ts';
 import { securedRequest, type FeederAt } from './secured.ts';
 
@@ -21,7 +21,7 @@ async function ask(at: FeederAt, path: string, milliseconds: number, body?: stri
   const signal = AbortSignal.timeout(milliseconds);
   try {
     const answer = await securedRequest(at, path, signal, body);
-    const said = await text(answer);
+    const said = await boundedText(answer);
     if (answer.statusCode !== 200) throw new Error(said);
     return JSON.parse(said);
   } catch (error) {

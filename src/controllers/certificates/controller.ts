@@ -41,16 +41,17 @@ export function startCertificates(options: CertificateOptions): Controller {
     },
     pass: (key) => between.glanceOrPass(key),
   });
-  const { kube, domain, namespaces } = options;
+  const { kube, domain, namespaces, budgets } = options;
   const ports: CertificatePorts = portsOf(options, loop, 'cluster', {
     kube,
     domain,
     namespaces,
+    userSizes: budgets.userSizes,
     operations,
     issuerAt,
     connectAnew,
     now: () => Date.now(),
-    last: new Map(),
+    last: budgets.caches.cache(),
   });
   const between = glances({ ...ports.sources, later: loop.later, pass: (key) => reconcileCertificates(ports, key) });
   const changed = (key: string): void => {

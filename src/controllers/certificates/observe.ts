@@ -7,7 +7,9 @@ import { cameBack } from '../../crd/origin.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { clientPort, peerPort } from '../../etcd/arguments.ts';
 import { orAbsent } from '../../kube/absent.ts';
+import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
+import { clusterListBytes } from '../../kube/limits.ts';
 import { claims, pods, type ConfigMap, type KubeObject, type Pod } from '../../kube/objects.ts';
 import type { Authority } from '../../pki/authority.ts';
 import { blocksIn, certificatesIn } from '../../pki/certificate.ts';
@@ -15,6 +17,7 @@ import { bundleIn } from '../../pki/secret-data.ts';
 import { milliseconds } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { keyOf } from '../loop.ts';
+import type { UserScopes } from '../cluster-users.ts';
 import { OpenOperations } from '../open-operations.ts';
 import type { ObservedCertificates, Published } from './observed.ts';
 import {
@@ -40,21 +43,19 @@ import { failedTrialOf } from './trial.ts';
 import { serverLeaf, sidesInUse, type Side } from './wanted.ts';
 import type { Seen } from './write.ts';
 
-export interface CertificateSources {
+export interface CertificateSources extends UserScopes {
   readonly kube: Kube;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
   /** The DNS domain of the Kubernetes cluster. */
   readonly domain: string;
-  /** Where EtcdUsers can be. Absent or empty: in all namespaces. */
-  readonly namespaces?: readonly string[];
   /** Default: each pass lists the EtcdOperations of the namespace. */
   readonly operations?: OpenOperations;
   /** The name of the CA whose certificate a member shows. Undefined if the member does not answer. */
   readonly issuerAt: (host: string, port: number) => Promise<string | undefined>;
   readonly connectAnew: ConnectAnew;
   /** The last certificates of each cluster, by `namespace/name`. A deleted one comes back if its CA is lost too. */
-  readonly last: Map<string, Stored['leaves']>;
+  readonly last: Cache<Stored['leaves']>;
 }
 
 export interface ObservedWithKeys extends Seen {
@@ -100,8 +101,8 @@ async function readAll(
     storedOf(kube, cluster, domain),
     requestOf(kube, cluster),
     rotationOf(sources, at, now()),
-    kube.list(pods, mine),
-    kube.list(claims, mine),
+    kube.list(pods, { ...mine, maxBytes: clusterListBytes }),
+    kube.list(claims, { ...mine, maxBytes: clusterListBytes }),
   ]);
   const { trust, authorities } = all.stored;
   const trial = await readTrial(kube, at.name, serving(podList.items));

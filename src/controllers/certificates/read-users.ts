@@ -5,19 +5,21 @@ import { etcdUsers } from '../../crd/kinds.ts';
 import { orAbsent, orUnknown } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMaps } from '../../kube/objects.ts';
-import { scopesOf } from '../loop.ts';
+import { userLists, type UserScopes } from '../cluster-users.ts';
 import type { ObservedCertificates } from './observed.ts';
 import { secretsOfUsers } from './readers.ts';
 import { certificateUsers, userLeaf } from './wanted.ts';
 
 /** An operator that is not allowed to list them has written no Secret for them. */
 export async function withUsers(
-  { kube, namespaces = [] }: { readonly kube: Kube; readonly namespaces?: readonly string[] },
+  { kube, ...scopes }: UserScopes & { readonly kube: Kube },
   seen: ObservedCertificates,
 ): Promise<ObservedCertificates> {
   const o = await withWithheld(kube, seen);
   if (!isChanging(o)) return o;
-  const lists = await Promise.all(scopesOf(namespaces).map((scope) => orUnknown(kube.list(etcdUsers, scope))));
+  const lists = await Promise.all(
+    userLists(scopes, o.cluster).lists.map((list) => orUnknown(kube.list(etcdUsers, list))),
+  );
   const all = lists.flatMap((list) => list?.items ?? []);
   return { ...o, users: secretsOfUsers(o.cluster, all) };
 }

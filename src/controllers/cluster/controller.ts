@@ -1,13 +1,23 @@
 // Starts the controller of EtcdClusters: which objects it watches, and how it reports to log, Events and metrics.
 import { feeders } from '../../agent/standby/ask-feeder.ts';
 import type { EtcdOperation } from '../../crd/etcdoperation.ts';
+import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { etcdClusters, etcdOperations, etcdSnapshotSchedules, etcdUsers } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
 import type { BackOff } from '../../kube/backoff.ts';
 import { monotonicClock } from '../../kube/clock.ts';
 import type { EventRecorder } from '../../kube/events.ts';
-import { budgets, claims, configMaps, nodes, pods, services, type KubeObject, type Pod } from '../../kube/objects.ts';
+import {
+  budgets as disruptionBudgets,
+  claims,
+  configMaps,
+  nodes,
+  pods,
+  services,
+  type KubeObject,
+  type Pod,
+} from '../../kube/objects.ts';
 import { allOpen, type Shares } from '../../kube/own-shares.ts';
 import { namespaceIn } from '../../kube/share-table.ts';
 import type { Change, Watched } from '../../kube/watcher.ts';
@@ -26,6 +36,7 @@ import {
 import { isNews } from '../open-operations.ts';
 import { isOfKind } from '../passes.ts';
 import { Census } from './census.ts';
+import { ClusterLimit, recheckMs } from './cluster-limit.ts';
 import { Inaccessible } from './inaccessible.ts';
 import { Memory } from './memory.ts';
 import { memberOf } from './observe/join.ts';
@@ -61,19 +72,21 @@ const backOff: BackOff = { firstMs: 250, maxMs: 30_000 };
 
 export function startClusters(options: ClusterOptions): ClusterController {
   const inaccessible = new Inaccessible(options);
-  const memory = new Memory(() => loop.isWatching());
+  const memory = new Memory(() => loop.isWatching(), options.budgets);
+  const limit = new ClusterLimit(options.budgets.limits.clusters);
   const { shares = allOpen } = options;
   const census = new Census();
   // Before the loop listens, and begins the first passes.
   shares.listen({ opened: (_, notes) => memory.inherit(JSON.stringify(notes), Date.now()) });
   const turns = new Turns(Date.now, (key) => memory.noteChange(key, undefined) && loop.enqueue(key));
   const precedence = new Precedence((key) => turns.isStuck(key));
-  const askForPass = (key: string, ms = turns.gatherMs(key)): void =>
+  // After a start, a refused cluster must not take the room of one that the watch reports later.
+  const askForPass = (key: string, ms = limit.isTold(key) ? recheckMs : turns.gatherMs(key)): void =>
     ms > 0 ? loop.later(key, ms) : loop.enqueue(key);
   const loop: Loop = startLoop(options, {
     subject: 'cluster',
     watches: watched(options.namespaces),
-    onChange: listener(options.etcd, { memory, precedence, census, shares }, askForPass),
+    onChange: listener(options.etcd, { memory, precedence, census, shares, limit }, askForPass),
     onGap: () => memory.noteGap(),
     onRefused(key, refusal) {
       // Its metrics would go on with the last state.
@@ -83,9 +96,11 @@ export function startClusters(options: ClusterOptions): ClusterController {
     onLeft: (key) => forget(ports, key),
     async pass(key) {
       precedence.notePass(key);
+      if (!(await limit.admits(ports, key))) return;
       await reconcileCluster(ports, key);
       // A watch can miss a deletion.
       census.note(key, memory.knows(key));
+      if (!memory.knows(key)) limit.forget(key);
     },
     priorityOf: (key) => precedence.priorityOf(key),
     givesWay: (priority) => priority === 'low' && turns.isRepairing(),
@@ -111,11 +126,12 @@ interface Known {
   readonly precedence: Precedence;
   readonly census: Census;
   readonly shares: Shares;
+  readonly limit: ClusterLimit;
 }
 
 /** Finds the clusters that a change concerns. */
 function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOptions['onChange'] {
-  const { memory, precedence, census, shares } = known;
+  const { memory, precedence, census, shares, limit } = known;
   const enqueue = (key: string, change: Change, version?: string): void => {
     if (!memory.noteChange(key, version)) return;
     // A watch that begins reports all objects as added.
@@ -129,7 +145,16 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
   const nodeChanged = onNodeChange(memory.nodes, (node, change) =>
     memory.clustersOn(node).forEach((key) => enqueue(key, change)),
   );
-  const changed: LoopOptions['onChange'] = (kind, object, change) => {
+  const clusterChanged = (key: string, cluster: EtcdCluster, change: Change): void => {
+    precedence.note(key, cluster, change);
+    limit.note(key, cluster, change);
+    // A refused cluster is no work, so it does not move shares between replicas.
+    census.note(key, change !== 'DELETED' && !limit.isTold(key));
+    enqueue(key, change, cluster.metadata?.resourceVersion);
+    // Mostly a status: the replica that works there has seen the changes so far.
+    if (!shares.isOpen(namespaceIn(key))) precedence.notePass(key);
+  };
+  const changed = (kind: Watched['kind'], object: KubeObject, change: Change): void => {
     if (kind === nodes) return nodeChanged(object, change);
     // Whoever writes an EtcdUser can name any namespace, and a pass would take the Lease there.
     if (isOfKind(etcdUsers, object))
@@ -139,13 +164,8 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
     if (key === undefined) return;
     if (isOfKind(pods, object)) precedence.notePod(key, object, change);
     if (kind === etcdSnapshotSchedules)
-      return memory.noteSchedule(key, keyOf(object), change === 'DELETED').forEach((each) => enqueue(each, change));
-    if (!isOfKind(etcdClusters, object)) return enqueue(key, change);
-    precedence.note(key, object, change);
-    census.note(key, change !== 'DELETED');
-    enqueue(key, change, object.metadata?.resourceVersion);
-    // Mostly a status: the replica that works there has seen the changes so far.
-    if (!shares.isOpen(namespaceIn(key))) precedence.notePass(key);
+      return memory.schedules.note(key, keyOf(object), change === 'DELETED').forEach((each) => enqueue(each, change));
+    return isOfKind(etcdClusters, object) ? clusterChanged(key, object, change) : enqueue(key, change);
   };
   return (kind, object, change) => {
     if (!isOfKind(etcdOperations, object)) return changed(kind, object, change);
@@ -155,7 +175,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
 }
 
 function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessible: Inaccessible): Ports {
-  const { kube, writer, etcd, settings, agents, metrics, log, events, mayWrite, namespaces } = options;
+  const { kube, writer, etcd, settings, agents, metrics, log, events, mayWrite, namespaces, budgets } = options;
   return {
     sources: {
       kube,
@@ -164,6 +184,7 @@ function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessib
       settings,
       agents,
       namespaces,
+      userSizes: budgets.userSizes,
       operations: memory.operations,
       nodes: memory.nodes,
       now: () => Date.now(),
@@ -213,7 +234,7 @@ function watched(namespaces: readonly string[]): readonly Watched[] {
     { kind: etcdOperations, scope },
     { kind: etcdSnapshotSchedules, scope, optional: true },
     { kind: etcdUsers, scope, optional: true },
-    ...[pods, claims, configMaps, services, budgets].map((kind): Watched => ({
+    ...[pods, claims, configMaps, services, disruptionBudgets].map((kind): Watched => ({
       kind,
       scope: { ...scope, labels: ours },
     })),
@@ -224,7 +245,9 @@ function watched(namespaces: readonly string[]): readonly Watched[] {
 function clusterKeyOf(object: KubeObject & Partial<Pick<EtcdOperation, 'spec'>>): string | undefined {
   const { namespace } = object.metadata ?? {};
   const cluster = clusterOf(object);
-  return namespace === undefined || cluster === undefined ? undefined : `${namespace}/${cluster}`;
+  // The name of an owner can be any text. With a slash, two keys would name one cluster.
+  const isName = cluster !== undefined && cluster.length <= 253 && !cluster.includes('/');
+  return namespace !== undefined && isName ? `${namespace}/${cluster}` : undefined;
 }
 
 function clusterOf({ kind, metadata, spec }: KubeObject & Partial<Pick<EtcdOperation, 'spec'>>): string | undefined {

@@ -1,7 +1,8 @@
 // What the operator remembers between passes: it saves requests and shows changes. Losing it only delays decisions: timers begin again.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { PasswordRefused } from '../../errors.ts';
+import type { KubeError, PasswordRefused } from '../../errors.ts';
 import type { Asked } from '../../etcd/endpoint.ts';
+import { budgetsWithin } from '../budgets.ts';
 import { OpenOperations } from '../open-operations.ts';
 import { recentRefusals, refusalsAfter, type Outcome } from './aside.ts';
 import { lagOf, leaderOf } from './assess/members.ts';
@@ -9,6 +10,7 @@ import { noteOf, observationsIn, runningTimers } from './assess/running-timers.t
 import { numbersEveryMs } from './assess/space.ts';
 import { isOfKind } from './assess/timers.ts';
 import { snapshotsSeen } from './assess/upgrade-path.ts';
+import { MemoryBudget } from './memory-budget.ts';
 import type { KubeReads } from './observe/kube.ts';
 import type { Observation, Remembered } from './observe/observe.ts';
 import type { Pulse } from './observe/pulse.ts';
@@ -19,6 +21,7 @@ import type { EarlierObservation, Observed, Timers } from './observed/observed.t
 import { packed } from './packed.ts';
 import type { Plan } from './plan.ts';
 import type { Failure } from './report/plan.ts';
+import { WatchedSchedules } from './schedules-watch.ts';
 import { targetOf, type Step } from './steps/step.ts';
 import { WatchedUsers } from './users-watch.ts';
 
@@ -73,16 +76,16 @@ export interface Refusal extends Failure {
 export class Memory {
   readonly #entries = new Map<string, Entry>();
   readonly #watchesAlive: () => boolean;
-  /** Clusters (`namespace/name`) that have, or had, a schedule. Also before the cluster exists. */
-  readonly #scheduled = new Set<string>();
-  readonly #clusterOfSchedule = new Map<string, string>();
+  readonly #budget: MemoryBudget;
+  readonly schedules = new WatchedSchedules();
   readonly nodes = new SharedNodes();
   readonly users = new WatchedUsers();
   readonly operations = new OpenOperations(() => this.#watchesAlive());
 
   /** `watchesAlive`: every watch has sent something in the last 90 s. So without news nothing has changed. */
-  constructor(watchesAlive: () => boolean) {
+  constructor(watchesAlive: () => boolean, budgets = budgetsWithin()) {
     this.#watchesAlive = watchesAlive;
+    this.#budget = new MemoryBudget(budgets);
   }
 
   /** For the next operator process. */
@@ -133,7 +136,7 @@ export class Memory {
       ...(reads === undefined ? {} : { reads }),
       ...(isFresh ? { earlier: { ...earlier, ...lately(entry, now) } } : {}),
       ...(last === undefined ? {} : { last }),
-      scheduled: this.#scheduled.has(key),
+      scheduled: this.schedules.name(key),
       hasEtcdUsers: this.users.name(key),
       outdated: entry.outdated.signal,
       ...(refusal === undefined ? {} : { refused: { plan: refusal.plan, message: refusal.message } }),
@@ -161,6 +164,13 @@ export class Memory {
     return [...this.#entries].flatMap(([key, entry]) => (isOn(entry) ? [key] : []));
   }
 
+  /** Undefined: the namespace has room for this observation. Otherwise the last one is dropped too. */
+  refusalToKeep(key: string, observed: Observed): KubeError | undefined {
+    const refusal = this.#budget.refusalOf(key, observed);
+    if (refusal !== undefined) Object.assign(this.#entry(key), { observed: undefined, reads: undefined });
+    return refusal;
+  }
+
   /** Returns the addresses of members that the observation before has asked, and this one has not. */
   noteObservation(key: string, { observed, asked }: Observation): readonly string[] {
     const entry = this.#entry(key);
@@ -185,19 +195,11 @@ export class Memory {
     this.#entries.get(key)?.outdated?.abort();
   }
 
-  /** Returns the clusters to look at: an edit of a schedule can name another cluster. `schedule`: its `namespace/name`. */
-  noteSchedule(key: string, schedule: string, isDeleted = false): readonly string[] {
-    const before = this.#clusterOfSchedule.get(schedule) ?? key;
-    this.#scheduled.add(key);
-    if (isDeleted) this.#clusterOfSchedule.delete(schedule);
-    else this.#clusterOfSchedule.set(schedule, key);
-    return [...new Set([before, key])];
-  }
-
   /** For a deleted cluster. Returns the addresses of its members. */
   forget(key: string): readonly string[] {
     const before = this.#entries.get(key)?.asked ?? [];
     this.#entries.delete(key);
+    this.#budget.release(key);
     this.operations.forget(key);
     return hostsOf(before);
   }
@@ -273,7 +275,7 @@ export class Memory {
 
   reported(key: string, reads: KubeReads, written: EtcdCluster): void {
     const entry = this.#entry(key);
-    if (!entry.changed) entry.reads = { ...reads, cluster: written };
+    if (!entry.changed) entry.reads = this.#budget.ifRoom(key, { ...reads, cluster: written });
     if (entry.earlier !== undefined) entry.earlier = withNumbersWritten(entry.earlier);
     entry.writtenVersion = written.metadata?.resourceVersion;
   }
@@ -281,7 +283,8 @@ export class Memory {
   succeeded(key: string, observation: Observation, plan: Plan): void {
     const entry = this.#entry(key);
     if (plan.kind !== 'act') entry.carriedOut = undefined;
-    entry.reads = plan.kind === 'act' || entry.changed ? undefined : (entry.reads ?? observation.reads);
+    entry.reads =
+      plan.kind === 'act' || entry.changed ? undefined : (entry.reads ?? this.#budget.ifRoom(key, observation.reads));
     entry.failingSince = undefined;
     if (plan.kind !== 'act' || plan.reason === entry.refusal?.plan) entry.refusal = undefined;
   }

@@ -19,8 +19,9 @@ import { observeCluster, type Observation, type Remembered, type Sources } from 
 import { isAsObserved } from './observe/pulse.ts';
 import type { Observed } from './observed/observed.ts';
 import type { Plan } from './plan.ts';
-import { eventsOf, forbidden } from './report/plan.ts';
+import { eventsOf } from './report/plan.ts';
 import { statusOf } from './report/status.ts';
+import { forbidden, tooManyObjects } from './report/unobserved.ts';
 import { pulseEveryMs, restsUntil } from './rest.ts';
 import type { Clients } from './steps/definition.ts';
 import { execute, isFinal, type Step, type StepKind } from './steps/step.ts';
@@ -55,7 +56,7 @@ export async function reconcileCluster(ports: Ports, key: string): Promise<void>
 }
 
 async function passOver(ports: Ports, key: string): Promise<void> {
-  const observation = await observeToDecide(ports, key);
+  const observation = withinBudget(ports, key, await observeToDecide(ports, key));
   if (observation === undefined) return forget(ports, key);
   // The watch that reported the end of a member has also asked for the next pass.
   if (observation === 'outdated') return;
@@ -186,9 +187,17 @@ function stepsAfter(observation: Seen): readonly Step[] {
 const lastOf = (observation: Seen): Partial<Remembered> =>
   typeof observation === 'object' && 'observed' in observation ? { last: observation.observed } : {};
 
-/** The status says which permission is missing. The pass fails, so the queue backs off. */
+/** An observation that the namespace has no room for counts as denied. */
+function withinBudget({ memory }: Ports, key: string, seen: Seen): Seen {
+  if (typeof seen !== 'object' || 'denied' in seen) return seen;
+  const denied = memory.refusalToKeep(key, seen.observed);
+  return denied === undefined ? seen : { cluster: seen.observed.cluster, denied };
+}
+
+/** The status says which permission is missing, or which limit is reached. The pass fails, so the next one comes later. */
 async function reportDenied(ports: Ports, key: string, { cluster, denied }: Denied): Promise<void> {
-  await write(ports, key, { cluster, ...forbidden(cluster, ports.sources.now(), denied.message) });
+  const report = denied.code === 'TooLarge' ? tooManyObjects : forbidden;
+  await write(ports, key, { cluster, ...report(cluster, ports.sources.now(), denied.message) });
   throw denied;
 }
 

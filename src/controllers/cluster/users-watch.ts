@@ -2,25 +2,38 @@
 import { clusterOfUser } from '../../crd/access.ts';
 import type { EtcdUser } from '../../crd/etcduser.ts';
 import type { Change } from '../../kube/watcher.ts';
+import { hash } from '../../values/hash.ts';
 
 export class WatchedUsers {
-  /** By UID. `fields`: all that a decision depends on. */
+  /** By UID. `fields`: a hash of all that a decision depends on. */
   readonly #users = new Map<string, { readonly cluster: string; readonly fields: string }>();
+  /** By cluster: how many EtcdUsers name it. */
+  readonly #counts = new Map<string, number>();
 
   /** Returns the clusters (`namespace/name`) to look at: an edit can name another one. */
   note(user: EtcdUser, change: Change): readonly string[] {
     const { uid = '', generation, deletionTimestamp } = user.metadata ?? {};
     const { login, username, replacements } = user.status ?? {};
     const { namespace, name } = clusterOfUser(user);
-    const fields = JSON.stringify([generation, deletionTimestamp, login, username, replacements]);
+    const fields = hash([generation, deletionTimestamp, login, username, replacements]);
     const [before, now] = [this.#users.get(uid), { cluster: `${namespace}/${name}`, fields }];
+    if (change !== 'DELETED' && before?.fields === fields) return [];
+    if (before !== undefined) this.#count(before.cluster, -1);
     if (change === 'DELETED') this.#users.delete(uid);
-    else if (before?.fields === fields) return [];
-    else this.#users.set(uid, now);
+    else {
+      this.#users.set(uid, now);
+      this.#count(now.cluster, 1);
+    }
     return [...new Set([(before ?? now).cluster, now.cluster])];
   }
 
   name(cluster: string): boolean {
-    return [...this.#users.values()].some((user) => user.cluster === cluster);
+    return this.#counts.has(cluster);
+  }
+
+  #count(cluster: string, change: number): void {
+    const count = (this.#counts.get(cluster) ?? 0) + change;
+    if (count === 0) this.#counts.delete(cluster);
+    else this.#counts.set(cluster, count);
   }
 }

@@ -8,6 +8,7 @@ import type { Watched } from '../../kube/watcher.ts';
 import type { AgentSource } from '../agent-program.ts';
 import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
 import { portsOf } from '../passes.ts';
+import type { Remembered } from './observe.ts';
 import { historyAppName } from './recorder-pod.ts';
 import { reconcileHistory, type HistoryPorts } from './reconcile.ts';
 import { trialLabels } from './trial-pod.ts';
@@ -24,9 +25,9 @@ type Changed = KubeObject & {
 };
 
 export function startHistories(options: HistoryOptions): Controller {
-  const { kube, agents, metrics } = options;
+  const { kube, agents, metrics, budgets } = options;
   const seen = new Map<string, string>();
-  const reads = new WatchedReads(() => loop.isWatching());
+  const reads = new WatchedReads(() => loop.isWatching(), budgets.caches.account());
   const loop: Loop = startLoop(options, {
     subject: 'history',
     watches: scopesOf(options.namespaces).flatMap(watchesIn),
@@ -55,7 +56,7 @@ export function startHistories(options: HistoryOptions): Controller {
     // etcd keeps writes for some minutes only.
     backOff: { firstMs: 250, maxMs: 15_000 },
   });
-  const sources = { kube, agents, now: () => Date.now(), last: new Map() };
+  const sources = { kube, agents, now: () => Date.now(), last: budgets.caches.cache<Remembered>() };
   const ports: HistoryPorts = { ...portsOf(options, loop, 'cluster', sources), reads, onFigures: metrics.history };
   return loop;
 }

@@ -10,6 +10,7 @@ import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/ki
 import { annotations, labels } from '../../crd/labels.ts';
 import { KubeError } from '../../errors.ts';
 import { orAbsent, orUnknown } from '../../kube/absent.ts';
+import type { Cache } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { claims, configMaps, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { isRecord, same } from '../../values/same.ts';
@@ -33,10 +34,10 @@ import { neverReuse, type Reuse } from './watched-reads.ts';
 export interface HistorySources extends PassSources {
   readonly agents: AgentSource;
   /** By `namespace/name`. Without it, the range in the status is as old as the last note. */
-  readonly last: Map<string, Remembered>;
+  readonly last: Cache<Remembered>;
 }
 
-interface Remembered {
+export interface Remembered {
   /** Of the EtcdCluster. */
   readonly uid: string;
   readonly heard: Heard | undefined;
@@ -82,7 +83,10 @@ async function withRecorder(
   const read = await listen(kube, objects.cluster, recorderOf(objects));
   const o = withHeard({ ...objects, ...read }, before);
   const { listed, checkedIDs } = await withOthers(kube, o, before);
-  last.set(key, { uid, heard: o.heard, listed, checkedIDs, readAt: read.heard && o.now });
+  const remembered = { uid, heard: o.heard, listed, checkedIDs, readAt: read.heard && o.now };
+  last.set(key, remembered);
+  // The list is most of it, and can be read again.
+  if (last.get(key) === undefined) last.set(key, { ...remembered, listed: undefined });
   const [member] = dueSchedule(o) === undefined ? [] : await membersOf(kube, o.cluster);
   return { ...o, others: listed?.others ?? [], ...(member && { member }) };
 }
@@ -217,8 +221,8 @@ async function beforeBase(kube: Kube, o: ObservedHistory, earlier: Listed | unde
 
 async function othersOf(kube: Kube, o: ObservedHistory): Promise<Listed> {
   const { namespace = '', name } = o.cluster.metadata ?? {};
-  const { items = [] } = (await orUnknown(kube.list(etcdSnapshots, { namespace, brief: briefSnapshot }))) ?? {};
   const isOther = ({ metadata, spec }: EtcdSnapshot): boolean =>
     spec.clusterName === name && metadata?.labels?.[labels.baseOf] !== name;
-  return { at: o.now, others: items.filter(isOther) };
+  const found = await orUnknown(kube.list(etcdSnapshots, { namespace, where: isOther, brief: briefSnapshot }));
+  return { at: o.now, others: found?.items ?? [] };
 }

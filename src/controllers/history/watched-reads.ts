@@ -1,6 +1,8 @@
 // A history has a pass every 5 s, and mostly only the log of its recorder is new. So an answer of Kubernetes counts until a watch reports a
 // change of its kind in its namespace. Before a step, the pass reads everything again.
+import { CacheBudget, type Account } from '../../kube/cache-budget.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
+import { sizeOf } from '../../values/size-of.ts';
 
 /** `read` asks Kubernetes about objects of a kind that is watched. `about` tells two questions about one kind apart. */
 export type Reuse = <T extends object>(kind: Kind<KubeObject>, about: string, read: () => Promise<T>) => Promise<T>;
@@ -11,9 +13,12 @@ export class WatchedReads {
   /** By namespace, kind, and question. */
   readonly #answers = new Map<string, Map<string, Map<string, Promise<object>>>>();
   readonly #isWatching: () => boolean;
+  readonly #account: Account;
 
-  constructor(isWatching: () => boolean) {
+  /** An answer that does not fit into the account is not kept. */
+  constructor(isWatching: () => boolean, account = new CacheBudget().account()) {
     this.#isWatching = isWatching;
+    this.#account = account;
   }
 
   of(namespace: string): Reuse {
@@ -25,19 +30,32 @@ export class WatchedReads {
   #read(namespace: string, { kind }: Kind<KubeObject>, about: string, read: () => Promise<object>): Promise<object> {
     const kinds = this.#answers.get(namespace) ?? new Map<string, Map<string, Promise<object>>>();
     const answers = kinds.get(kind) ?? new Map<string, Promise<object>>();
-    const answer = answers.get(about) ?? read();
+    const known = answers.get(about);
+    if (known !== undefined) return known;
+    const answer = read();
     this.#answers.set(namespace, kinds.set(kind, answers.set(about, answer)));
-    answer.catch(() => answers.delete(about));
+    const keep = (value: object): boolean =>
+      (answers.get(about) === answer && this.#account.reserve(keyOf(namespace, kind, about), sizeOf(value))) ||
+      answers.delete(about);
+    answer.then(keep, () => answers.delete(about));
     return answer;
   }
 
   /** Without a kind: all of the namespace. */
   forget(namespace: string, kind?: Kind<KubeObject>): void {
-    if (kind === undefined) this.#answers.delete(namespace);
-    else this.#answers.get(namespace)?.delete(kind.kind);
+    const kinds = this.#answers.get(namespace) ?? new Map<string, Map<string, Promise<object>>>();
+    for (const [name, answers] of kinds) {
+      if (kind !== undefined && kind.kind !== name) continue;
+      for (const about of answers.keys()) this.#account.release(keyOf(namespace, name, about));
+      answers.clear();
+      kinds.delete(name);
+    }
+    if (kinds.size === 0) this.#answers.delete(namespace);
   }
 
   clear(): void {
-    this.#answers.clear();
+    for (const namespace of this.#answers.keys()) this.forget(namespace);
   }
 }
+
+const keyOf = (...parts: readonly string[]): string => parts.join('/');

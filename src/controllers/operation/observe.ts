@@ -62,9 +62,9 @@ async function beforeWrites(
 ): Promise<Pick<ObservedOperation, 'others' | 'lastLine'>> {
   if (status?.check !== undefined) return {};
   if (agent !== undefined) return lastLineOf(kube, agent);
-  const { items } = await kube.list(etcdOperations, { namespace });
-  const open = items.filter((each) => each.spec.clusterName === spec.clusterName && !isOver(each));
-  return { others: open.filter((each) => each.metadata?.uid !== uid) };
+  const where = (each: EtcdOperation) => each.spec.clusterName === spec.clusterName && !isOver(each);
+  const { items } = await kube.list(etcdOperations, { namespace, where });
+  return { others: items.filter((each) => each.metadata?.uid !== uid) };
 }
 
 /** Without the log, the test goes on, and has no faults. */

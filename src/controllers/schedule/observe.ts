@@ -18,15 +18,16 @@ export async function observeSchedule(
   at: Required<Name>,
 ): Promise<ObservedSchedule | undefined> {
   const { namespace, name } = at;
-  const [schedule, { items }] = await Promise.all([
-    orAbsent(kube.get(etcdSnapshotSchedules, at)),
-    kube.list(etcdSnapshots, { namespace, brief: briefSnapshot }),
-  ]);
+  const schedule = await orAbsent(kube.get(etcdSnapshotSchedules, at));
   if (schedule === undefined || !exists(schedule)) return undefined;
-  const cluster = await orAbsent(kube.get(etcdClusters, { namespace, name: schedule.spec.clusterName }));
   const isOwn = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.schedule] === name;
+  const where = (each: EtcdSnapshot): boolean => isOwn(each) || each.spec.clusterName === schedule.spec.clusterName;
+  const [cluster, { items }] = await Promise.all([
+    orAbsent(kube.get(etcdClusters, { namespace, name: schedule.spec.clusterName })),
+    kube.list(etcdSnapshots, { namespace, where, brief: briefSnapshot }),
+  ]);
   const own = items.filter(isOwn);
-  const others = items.filter((each) => !isOwn(each) && each.spec.clusterName === schedule.spec.clusterName);
+  const others = items.filter((each) => !isOwn(each));
   const observed: ObservedSchedule = {
     now: now(),
     schedule,

@@ -9,7 +9,11 @@ import { hasSnapshot } from './others.ts';
 
 export async function isAwaited(kube: Kube, snapshot: EtcdSnapshot, now: number): Promise<boolean> {
   const { namespace = '', name = '' } = snapshot.metadata ?? {};
-  const { items } = await kube.list(etcdClusters, { namespace, cached: true });
+  const { items } = await kube.list(etcdClusters, {
+    namespace,
+    cached: true,
+    where: (cluster) => openRestore(cluster) !== undefined,
+  });
   const restores = items.flatMap((cluster) => openRestore(cluster) ?? []);
   if (restores.some(({ snapshotName }) => snapshotName === name)) return true;
   const schedule = scheduleOf(snapshot);

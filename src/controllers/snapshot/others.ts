@@ -1,6 +1,5 @@
 // Asks whether a namespace has an EtcdSnapshot of some kind. Each of 10,000 deletions asks that, and a list for each would block the operator.
 // So the name of the last answer is tried first. It is read again, so the memory only saves requests.
-import { briefSnapshot } from '../../crd/brief-snapshot.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
@@ -20,9 +19,13 @@ export async function hasSnapshot(
   const name = answers.get(key);
   const last = name === undefined ? undefined : await orAbsent(kube.get(etcdSnapshots, { namespace, name }));
   if (last !== undefined && fits(last)) return true;
-  const { items } = await kube.list(etcdSnapshots, { namespace, brief: briefSnapshot });
+  const { items } = await kube.list(etcdSnapshots, {
+    namespace,
+    where: fits,
+    brief: ({ metadata, spec }) => ({ metadata: { name: metadata?.name ?? '' }, spec }),
+  });
   // Deletions go by name, so this one stays longest.
-  const found = items.findLast(fits)?.metadata?.name;
+  const found = items.at(-1)?.metadata?.name;
   if (found === undefined) answers.delete(key);
   else answers.set(key, found);
   return found !== undefined;

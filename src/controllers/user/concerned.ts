@@ -1,80 +1,128 @@
 // Which EtcdUsers need a pass after a change. The status and the notes of a cluster change often, and mostly concern one user, or none.
-import { accessOf, clusterOfUser } from '../../crd/access.ts';
+// Each replica keeps this for all namespaces, and anybody can create EtcdUsers. So it has hashes, and whole objects only within a budget.
+import { clusterOfUser, delegatedPrefixes } from '../../crd/access.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/etcduser.ts';
+import { grantsName } from '../../crd/grants.ts';
+import { annotations } from '../../crd/labels.ts';
+import { CacheBudget, type Cache } from '../../kube/cache-budget.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
-import { trimmed } from '../../kube/trimmed.ts';
-import { same } from '../../values/same.ts';
+import { namespaceIn } from '../../kube/share-table.ts';
+import type { UserState } from '../../process/user-metrics.ts';
+import { hash } from '../../values/hash.ts';
 import { keyOf } from '../loop.ts';
 import { grantsIn } from './offer.ts';
 import { hindranceOf, outageOf } from './refusals.ts';
 
-/** Each replica keeps this of all clusters, so it has no status. */
-interface KnownCluster {
-  readonly wish: EtcdCluster;
-  readonly facts: readonly unknown[];
+interface KnownUser {
+  readonly cluster: string;
+  /** A hash of what its owner can edit. */
+  readonly wish: string;
+  readonly isAtRest: boolean;
+  /** By its status, its cluster has delegated nothing to it so far. */
+  readonly isStranger: boolean;
+  readonly certificateExpiryTime: string | undefined;
 }
+
+/** By the key of an EtcdUser: a hash of its entries in the notes. */
+type Entries = Readonly<Record<string, string>>;
 
 /** What the watches have told, by `namespace/name`. */
 export class Concerned {
-  readonly users = new Map<string, EtcdUser>();
-  readonly #clusters = new Map<string, KnownCluster>();
-  readonly #notes = new Map<string, ConfigMap>();
+  readonly #users = new Map<string, KnownUser>();
+  readonly #usersOfCluster = new Map<string, Set<string>>();
+  readonly #atRest: Cache<EtcdUser>;
+  /** A hash of all that the answer to an EtcdUser depends on. */
+  readonly #clusters = new Map<string, string>();
+  readonly #notes: Cache<Entries>;
+
+  constructor(budget = new CacheBudget()) {
+    this.#atRest = budget.cache();
+    this.#notes = budget.cache();
+  }
+
+  /** The EtcdUser as its watch has it, if it is Ready. */
+  atRest(key: string): EtcdUser | undefined {
+    return this.#atRest.get(key);
+  }
+
+  /** What the metrics show of an EtcdUser. */
+  stateOf(key: string): UserState | undefined {
+    const known = this.#users.get(key);
+    return known && { isReady: known.isAtRest, certificateExpiryTime: known.certificateExpiryTime };
+  }
 
   /** Only this controller writes the status, and it asks for its next pass itself. But a pass has possibly rested on the older copy. */
   byUser(key: string, user: EtcdUser): readonly string[] {
-    const before = replace(this.users, key, user);
-    return before !== undefined && !isAtRest(before) && same(wishOf(before), wishOf(user)) ? [] : [key];
+    const [before, after] = [this.#users.get(key), knownOf(user)];
+    this.forget(key);
+    this.#users.set(key, after);
+    this.#usersOfCluster.set(after.cluster, (this.#usersOfCluster.get(after.cluster) ?? new Set<string>()).add(key));
+    if (after.isAtRest) this.#atRest.set(key, user);
+    return before?.isAtRest === false && before.wish === after.wish ? [] : [key];
+  }
+
+  /** The EtcdUser no longer exists. */
+  forget(key: string): void {
+    const { cluster = '' } = { ...this.#users.get(key) };
+    const users = this.#usersOfCluster.get(cluster);
+    if (users?.delete(key) === true && users.size === 0) this.#usersOfCluster.delete(cluster);
+    this.#users.delete(key);
+    this.#atRest.delete(key);
   }
 
   /** `cluster`: undefined if it was deleted. A pass would tell a stranger that something has happened, so only its own news cause one. */
   byCluster(key: string, cluster: EtcdCluster | undefined): readonly string[] {
-    const after = cluster && knownOf(cluster);
-    const before = replace(this.#clusters, key, after);
-    if (same(before?.facts, after?.facts)) return [];
-    const isStranger = (user: EtcdUser): boolean =>
-      [before, after].every((each) => accessOf(user, each?.wish).refusal?.reason === 'NotDelegated');
-    return [...this.users.values()]
-      .filter((user) => keyOf({ metadata: clusterOfUser(user) }) === key && !isStranger(user))
-      .map(keyOf);
+    const facts = cluster && factsOf(cluster);
+    if (this.#clusters.get(key) === facts) return [];
+    if (facts === undefined) this.#clusters.delete(key);
+    else this.#clusters.set(key, facts);
+    const staysStranger = (user: string): boolean =>
+      this.#users.get(user)?.isStranger === true &&
+      (cluster === undefined || delegatedPrefixes(cluster, namespaceIn(user)).length === 0);
+    return this.#usersOf(key).filter((user) => !staysStranger(user));
   }
 
-  /** `notes`: undefined if they were deleted. */
+  /** `notes`: undefined if they were deleted. If the notes before did not fit into the budget, each user in these counts as changed. */
   byNotes(key: string, notes: ConfigMap | undefined): readonly string[] {
-    const [before, after] = [entriesOf(replace(this.#notes, key, notes)), entriesOf(notes)];
-    const changed = [...before, ...after].filter(([entry]) => before.has(entry) !== after.has(entry));
-    return [...new Set(changed.map(([, user]) => user))].filter((user) => this.users.has(user));
+    const [before = {}, after] = [this.#notes.get(key), entriesOf(notes)];
+    if (Object.keys(after).length === 0) this.#notes.delete(key);
+    else this.#notes.set(key, after);
+    return this.#usersOf(key.slice(0, -grantsName('').length)).filter((user) => before[user] !== after[user]);
+  }
+
+  #usersOf(cluster: string): readonly string[] {
+    return [...(this.#usersOfCluster.get(cluster) ?? [])];
   }
 }
 
-/** Returns what was there before. */
-function replace<T>(all: Map<string, T>, key: string, next: T | undefined): T | undefined {
-  const before = all.get(key);
-  if (next === undefined) all.delete(key);
-  else all.set(key, next);
-  return before;
-}
-
-/** From each entry as text to the key of its EtcdUser. */
-function entriesOf(notes: ConfigMap | undefined): ReadonlyMap<string, string> {
-  if (notes === undefined) return new Map();
+function entriesOf(notes: ConfigMap | undefined): Entries {
+  if (notes === undefined) return {};
   const { clusterID, grants } = grantsIn(notes);
-  return new Map(grants.map((grant) => [JSON.stringify([clusterID, grant]), keyOf({ metadata: grant })]));
+  const byUser = Map.groupBy(grants, (grant) => keyOf({ metadata: grant }));
+  const cluster = hash(clusterID);
+  return Object.fromEntries([...byUser].map(([user, entries]) => [user, hash([cluster, entries])]));
 }
 
-export const isAtRest = ({ status }: EtcdUser): boolean =>
-  status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') === true;
+const readyOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
 
-const wishOf = ({ metadata = {} }: EtcdUser): readonly unknown[] => [
-  metadata.uid,
-  metadata.generation,
-  metadata.annotations,
-];
+export const isAtRest = (user: EtcdUser): boolean => readyOf(user)?.status === 'True';
 
-function knownOf(cluster: EtcdCluster): KnownCluster {
-  const { status, ...wish } = trimmed(cluster);
-  const { metadata, spec } = wish;
+function knownOf(user: EtcdUser): KnownUser {
+  const { uid, generation, namespace, annotations: notes } = user.metadata ?? {};
+  const cluster = clusterOfUser(user);
+  return {
+    cluster: keyOf({ metadata: cluster }),
+    wish: hash([uid, generation, notes?.[annotations.replaceLogin]]),
+    isAtRest: isAtRest(user),
+    certificateExpiryTime: user.status?.certificateExpiryTime,
+    isStranger: cluster.namespace !== namespace && readyOf(user)?.reason === 'NotDelegated',
+  };
+}
+
+function factsOf(cluster: EtcdCluster): string {
+  const { metadata, spec, status } = cluster;
   const { clusterID, auth, certificateExpiryTime } = { ...status };
   const waits = [hindranceOf(cluster)?.reason, outageOf(cluster)?.reason];
-  return { wish, facts: [metadata?.uid, spec.tls, spec.auth, clusterID, auth, certificateExpiryTime, waits] };
+  return hash([metadata?.uid, spec.tls, spec.auth, clusterID, auth, certificateExpiryTime, waits]);
 }

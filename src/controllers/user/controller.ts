@@ -68,9 +68,27 @@ const watchesOf = (namespaces: readonly string[]): readonly Watched[] =>
     { kind: configMaps, scope: { ...scope, labels: { [labels.managedBy]: 'etcd-operator' } } },
   ]);
 
+/** The EtcdUsers that a change of a cluster or of its notes concerns. */
+function usersAround(
+  object: KubeObject,
+  change: Change,
+  concerned: Concerned,
+  sources: UserSources,
+): readonly string[] {
+  const key = keyOf(object);
+  const present = <T>(it: T): T | undefined => (change === 'DELETED' ? undefined : it);
+  if (isOfKind(etcdClusters, object)) {
+    sources.clusters.forget(key);
+    return concerned.byCluster(key, present(object));
+  }
+  if (!isOfKind(configMaps, object) || !key.endsWith(grantsName(''))) return [];
+  sources.notes.forget(key);
+  return concerned.byNotes(key, present(object));
+}
+
 export function startUsers(options: ControllerOptions): Controller {
-  const { kube, namespaces, metrics } = options;
-  const concerned = new Concerned();
+  const { kube, namespaces, metrics, budgets } = options;
+  const concerned = new Concerned(budgets.caches);
   /** Users that have had a pass. Another replica or installation can work in a namespace, and has the metrics then. */
   const ours = new Set<string>();
   const onLeft = (key: string): void => {
@@ -79,34 +97,32 @@ export function startUsers(options: ControllerOptions): Controller {
   };
   const onGone = (key: string): void => {
     onLeft(key);
-    concerned.users.delete(key);
+    concerned.forget(key);
+    budgets.userSizes.note(key, 0);
   };
-  const sources = userSources({ kube, namespaces, onGone, now: () => Date.now() });
-  const keysAfter = (object: KubeObject, change: Change): readonly string[] => {
-    const key = keyOf(object);
-    const present = <T>(it: T): T | undefined => (change === 'DELETED' ? undefined : it);
-    if (isOfKind(etcdUsers, object)) {
-      if (change === 'DELETED') onGone(key);
-      else if (ours.has(key)) metrics.user(key, object.status);
-      return change === 'DELETED' ? [] : concerned.byUser(key, object);
-    }
-    if (isOfKind(etcdClusters, object)) {
-      sources.clusters.forget(key);
-      return concerned.byCluster(key, present(object));
-    }
-    if (!isOfKind(configMaps, object) || !key.endsWith(grantsName(''))) return [];
-    sources.notes.forget(key);
-    return concerned.byNotes(key, present(object));
+  const sources = userSources({ kube, namespaces, onGone, budgets, now: () => Date.now() });
+  const byUser = (key: string, user: EtcdUser, bytes: number): readonly string[] => {
+    const keys = concerned.byUser(key, user);
+    budgets.userSizes.note(key, bytes);
+    if (ours.has(key)) metrics.user(key, concerned.stateOf(key));
+    return keys;
+  };
+  const keysAfter = (object: KubeObject, change: Change, bytes: number): readonly string[] => {
+    if (!isOfKind(etcdUsers, object)) return usersAround(object, change, concerned, sources);
+    if (change !== 'DELETED') return byUser(keyOf(object), object, bytes);
+    onGone(keyOf(object));
+    return [];
   };
   const loop: Loop = startLoop(options, {
     subject: 'user',
     watches: watchesOf(namespaces),
-    onChange: (_, object, change) => keysAfter(object, change).forEach((key) => loop.enqueue(key)),
+    onChange: (_, object, change, bytes) => keysAfter(object, change, bytes).forEach((key) => loop.enqueue(key)),
+    onRestart: ({ kind, scope }) => (kind === etcdUsers ? budgets.userSizes.clear(scope.namespace) : undefined),
     onLeft,
     pass(key) {
-      const watched = concerned.users.get(key);
+      const watched = concerned.atRest(key);
       ours.add(key);
-      metrics.user(key, watched?.status);
+      metrics.user(key, concerned.stateOf(key));
       return reconcileUser(ports, key, loop.isWatching() ? watched : undefined);
     },
     // Passes mostly wait for the API server, and hundreds of users can come at once.

@@ -46,7 +46,9 @@ async function withCluster(sources: UserSources, user: EtcdUser): Promise<Observ
   const access = accessOf(user, cluster);
   const isRefused = cluster === undefined || access.refusal !== undefined;
   const offer = isRefused ? undefined : await offerOf(sources, cluster, user, access);
-  return withoutUndefined<ObservedUser>({ now: sources.now(), user, access, offer });
+  const isOversized =
+    sources.budgets.userSizes.isOversized(user.metadata?.namespace ?? '', clusterOfUser(user).namespace) || undefined;
+  return withoutUndefined<ObservedUser>({ now: sources.now(), user, access, offer, isOversized });
 }
 
 async function withSecrets(sources: UserSources, o: ObservedUser): Promise<ObservedUser> {

@@ -14,6 +14,8 @@ export interface ObservedUser {
   readonly access: Access;
   /** This operator does not work in the namespace of the cluster. */
   readonly isUnwatched?: true;
+  /** The cluster is in another namespace, and does not read the EtcdUsers of this one: they take too many bytes. */
+  readonly isOversized?: true;
   /** Why Kubernetes refuses a read. */
   readonly unreadable?: string;
   readonly isNamespaceEnding?: true;

@@ -13,6 +13,7 @@ import { certificateFacts, isFrom, type KeyPair } from '../../pki/certificate.ts
 import { decode, pairIn } from '../../pki/secret-data.ts';
 import { oncePerKey, oncePerObject } from '../../values/memo.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
+import { budgetsWithin, type Budgets } from '../budgets.ts';
 import type { PassSources } from '../passes.ts';
 import type { Offer } from './observed.ts';
 import { sharedReads, type SharedReads } from './shared-reads.ts';
@@ -22,21 +23,25 @@ interface Surroundings extends PassSources {
   readonly namespaces: readonly string[];
   /** The EtcdUser with this `namespace/name` no longer exists. A watch that was broken does not tell. */
   readonly onGone: (key: string) => void;
+  /** Default: no limits. */
+  readonly budgets?: Budgets;
 }
 
 export interface UserSources extends Surroundings {
+  readonly budgets: Budgets;
   readonly clusters: SharedReads<EtcdCluster>;
   readonly notes: SharedReads<ConfigMap>;
   readonly secrets: SharedReads<Secret>;
 }
 
-export const userSources = ({ kube, now, ...rest }: Surroundings): UserSources => ({
+export const userSources = ({ kube, now, budgets = budgetsWithin(), ...rest }: Surroundings): UserSources => ({
   ...rest,
   kube,
   now,
-  clusters: sharedReads(kube, etcdClusters, now),
-  notes: sharedReads(kube, configMaps, now),
-  secrets: sharedReads(kube, secrets, now),
+  budgets,
+  clusters: sharedReads(kube, etcdClusters, now, budgets.caches.account()),
+  notes: sharedReads(kube, configMaps, now, budgets.caches.account()),
+  secrets: sharedReads(kube, secrets, now, budgets.caches.account()),
 });
 
 export const grantsIn = oncePerObject(readGrants);

@@ -7,7 +7,9 @@ import { etcdUsers } from '../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../crd/labels.ts';
 import { isStandby } from '../../crd/phases.ts';
 import { reasons } from '../../crd/reasons.ts';
+import { maxUserBytes } from '../../crd/grants.ts';
 import { listedShortly, quoted, withFullStop } from '../../values/sentence.ts';
+import { inMiB } from '../../values/size-of.ts';
 import type { ObservedUser } from './observed.ts';
 import { secretNameOf } from './secret.ts';
 
@@ -38,7 +40,7 @@ export function obstacleOf(o: ObservedUser): State | undefined {
     return stalled('Forbidden', `The operator lacks a permission: ${withFullStop(o.unreadable)}`);
   const { refusal } = o.access;
   return refusal === undefined
-    ? (pastLimit(o) ?? takenName(o) ?? takenSecret(o))
+    ? (oversized(o) ?? pastLimit(o) ?? takenName(o) ?? takenSecret(o))
     : stalled(refusal.reason, wordsOf(refusal, o));
 }
 
@@ -61,6 +63,15 @@ function wordsOf(refusal: Refusal, { user, access }: ObservedUser): string {
         ? 'The cluster does not ask clients for certificates. Set spec.login to Password, or spec.tls.client.requireCertificate of the cluster to true.'
         : 'The cluster no longer asks clients for certificates. Create the EtcdUser again with spec.login Password, or set spec.tls.client.requireCertificate of the cluster to true.',
   }[refusal.reason];
+}
+
+/** A login that works stays, and its certificate is still renewed. */
+function oversized({ isOversized, offer, user }: ObservedUser): State | undefined {
+  if (isOversized !== true || offer?.grant?.given?.generation === user.metadata?.generation) return undefined;
+  return stalled(
+    'TooManyObjects',
+    `The EtcdUsers of this namespace take more than ${inMiB(maxUserBytes)}, so clusters in other namespaces do not read them. Delete EtcdUsers, or their large annotations.`,
+  );
 }
 
 function pastLimit({ offer }: ObservedUser): State | undefined {

@@ -1,7 +1,9 @@
 // Hundreds of EtcdUsers ask for the same few objects of their cluster. One read serves all that ask at about the same time.
 import { orAbsent } from '../../kube/absent.ts';
+import type { Account } from '../../kube/cache-budget.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
+import { sizeOf } from '../../values/size-of.ts';
 
 /** No watch tells about Secrets. */
 const sharedMs = 2_000;
@@ -13,16 +15,31 @@ export interface SharedReads<T> {
   readonly forget: (key: string) => void;
 }
 
-export function sharedReads<T extends KubeObject>(kube: Kube, kind: Kind<T>, now: () => number): SharedReads<T> {
+export function sharedReads<T extends KubeObject>(
+  kube: Kube,
+  kind: Kind<T>,
+  now: () => number,
+  account: Account,
+): SharedReads<T> {
   const known = new Map<string, { readonly at: number; readonly answer: Promise<T | undefined> }>();
+  const forget = (key: string): void => {
+    known.delete(key);
+    account.release(key);
+  };
+  const read = (key: string, at: Name): Promise<T | undefined> => {
+    const answer: Promise<T | undefined> = orAbsent(kube.get(kind, at)).then((object) => {
+      if (known.get(key)?.answer === answer && !account.reserve(key, sizeOf(object))) known.delete(key);
+      return object;
+    });
+    known.set(key, { at: now(), answer });
+    return answer;
+  };
   return {
     get(at) {
-      for (const [key, read] of known) if (Math.abs(now() - read.at) >= sharedMs) known.delete(key);
+      for (const [key, { at: readAt }] of known) if (Math.abs(now() - readAt) >= sharedMs) forget(key);
       const key = `${at.namespace}/${at.name}`;
-      const read = known.get(key) ?? { at: now(), answer: orAbsent(kube.get(kind, at)) };
-      known.set(key, read);
-      return read.answer;
+      return known.get(key)?.answer ?? read(key, at);
     },
-    forget: (key) => void known.delete(key),
+    forget,
   };
 }

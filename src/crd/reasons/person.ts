@@ -92,6 +92,14 @@ export const personReasons = {
     'The operator lacks a permission that it needs. The message says what it cannot do.',
     'Apply the roles of the version that runs: they are in `manifests/rbac` and in the Helm chart.',
   ),
+  TooManyClusters: person(
+    'The namespace has as many EtcdClusters as the memory limit of the operator allows, so this new one is not created.',
+    'Delete another EtcdCluster, or raise the memory limit of the operator.',
+  ),
+  TooManyObjects: person(
+    'Objects in the namespace exceed a limit, so the operator does not work on this cluster. The message says which.',
+    'Delete objects or their large annotations, or raise the memory limit of the operator.',
+  ),
   Bug: person(
     'The operator has a fault. Members keep running.',
     'Report the fault with the message and the log of the operator.',

@@ -111,6 +111,13 @@ export function objectCases(tools: Tools): void {
       expect((await tools.kube.list(configMaps, { namespace, labels })).items.map(nameOf)).toEqual([nameOf(map)]);
     });
 
+    test('a list of all namespaces can leave some out', async () => {
+      const [labels, map] = [{ team: 'except' }, await tools.makeMap({}, { team: 'except' })];
+      const without = async (...exceptNamespaces: string[]) =>
+        (await tools.kube.list(configMaps, { labels, exceptNamespaces })).items.map(nameOf);
+      expect([await without('a', 'b'), await without('a', namespace)]).toEqual([[nameOf(map)], []]);
+    });
+
     test('without a namespace it lists all of them; an empty list is a list', async () => {
       const map = await tools.makeMap({}, { team: 'everywhere' });
       expect((await tools.kube.list(configMaps, { labels: { team: 'everywhere' } })).items.map(nameOf)).toEqual([

@@ -82,7 +82,7 @@ describe('the operator', () => {
     const operator = new Operator(ground);
     await operator.pass();
     expect(await conditionOf(ground)).toBeUndefined();
-    expect(operator.memory.noteSchedule(key, 'prod/nightly')).toEqual([key]);
+    expect(operator.memory.schedules.note(key, 'prod/nightly')).toEqual([key]);
     await operator.pass();
     expect(await conditionOf(ground)).toBe('True SnapshotsOnTime');
     expect((await ground.cluster()).status?.lastSnapshot).toEqual({ name: 'nightly-1', time: '2025-12-31T02:00:00Z' });
@@ -94,14 +94,14 @@ describe('the operator', () => {
   test('removes the condition when the schedule names another cluster', async () => {
     const ground = await withSchedule();
     const operator = new Operator(ground);
-    operator.memory.noteSchedule(key, 'prod/nightly');
+    operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
     await ground.others.patch(
       etcdSnapshotSchedules,
       { ...at, name: 'nightly' },
       { metadata: {}, spec: { clusterName: 'other' } },
     );
-    expect(operator.memory.noteSchedule(`${at.namespace}/other`, 'prod/nightly')).toContain(key);
+    expect(operator.memory.schedules.note(`${at.namespace}/other`, 'prod/nightly')).toContain(key);
     await operator.pass();
     expect([await conditionOf(ground), (await ground.cluster()).status?.lastSnapshot]).toEqual([undefined, undefined]);
   });
@@ -110,7 +110,7 @@ describe('the operator', () => {
     const ground = await withSchedule();
     ground.kube.forbid('list', 'EtcdSnapshotSchedule');
     const operator = new Operator(ground);
-    operator.memory.noteSchedule(key, 'prod/nightly');
+    operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
     expect([await conditionOf(ground), operator.errors]).toEqual([undefined, []]);
   });
@@ -118,7 +118,7 @@ describe('the operator', () => {
   test('reports Unknown while it is not allowed to read the cluster', async () => {
     const ground = await withSchedule();
     const operator = new Operator(ground);
-    operator.memory.noteSchedule(key, 'prod/nightly');
+    operator.memory.schedules.note(key, 'prod/nightly');
     await operator.pass();
     ground.kube.forbid('list', 'Pod');
     await operator.pass();

@@ -1,5 +1,6 @@
 // An observation that waits for members which end is given up. Without a quorum, each of its calls would wait for its deadline.
 import { expect, test } from '@jest/globals';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { onPodEnd, startClusters } from '../../../src/controllers/cluster/controller.ts';
 import type { Etcd, Member } from '../../../src/etcd/etcd.ts';
 import { createEventRecorder } from '../../../src/kube/events.ts';
@@ -45,6 +46,7 @@ test('when all Pods are deleted, the operator stops waiting for answers, and rep
     settings,
     agents,
     namespaces: [],
+    budgets: budgetsWithin(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: createEventRecorder({ kube, clock: monotonicClock, instance: 'a' }),

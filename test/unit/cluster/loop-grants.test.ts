@@ -1,7 +1,8 @@
 // EtcdUsers become users of etcd, and go again: the whole loop against fakes.
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { UserSizes } from '../../../src/controllers/user-sizes.ts';
 import { limitReached, mostAccounts, roleOf } from '../../../src/crd/accounts.ts';
-import { grantsKey } from '../../../src/crd/grants.ts';
+import { maxUserBytes, grantsKey } from '../../../src/crd/grants.ts';
 import { KubeError } from '../../../src/errors.ts';
 import { rangeOfPrefix, type AuthEntry } from '../../../src/etcd/auth.ts';
 import { configMaps, namespaces, pods } from '../../../src/kube/objects.ts';
@@ -262,12 +263,15 @@ describe('the permissions', () => {
 });
 
 describe('an EtcdUser that the operator cannot see', () => {
+  const userSizes = new UserSizes();
+  userSizes.note('team-a/large', maxUserBytes + 1);
   test.each<[string, () => unknown]>([
     ['a list is forbidden', () => ground.kube.forbid('list', 'EtcdUser')],
     [
       'its namespace is not watched',
       () => (operator = new Operator(ground, undefined, { namespaces: [at.namespace] })),
     ],
+    ['its namespace has too large EtcdUsers', () => (operator = new Operator(ground, undefined, { userSizes }))],
   ])('stays if %s, within its delegation', async (_, blind) => {
     await tenant();
     blind();

@@ -1,5 +1,6 @@
 // Many new clusters at once, and no kubelet: the whole controller, with its requests counted.
 import { expect, test } from '@jest/globals';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { startClusters } from '../../../src/controllers/cluster/controller.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { labels } from '../../../src/crd/labels.ts';
@@ -40,6 +41,7 @@ async function crowdOf(size: number) {
     settings,
     agents,
     namespaces: [],
+    budgets: budgetsWithin(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: { record: (_, { reason }) => told.push(reason), flush: () => Promise.resolve() },

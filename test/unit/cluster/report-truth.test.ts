@@ -1,6 +1,7 @@
 // The status claims no more than the operator knows, and hides no danger.
 import { describe, expect, test } from '@jest/globals';
-import { eventOf, forbidden, isNews, type Failure } from '../../../src/controllers/cluster/report/plan.ts';
+import { eventOf, isNews, type Failure } from '../../../src/controllers/cluster/report/plan.ts';
+import { forbidden } from '../../../src/controllers/cluster/report/unobserved.ts';
 import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { stalled } from '../../../src/controllers/cluster/gates/rule.ts';

@@ -1,5 +1,6 @@
 // Running controllers of a replica whose shares of the namespaces come and go.
 import { expect, test } from '@jest/globals';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { startClusters } from '../../../src/controllers/cluster/controller.ts';
 import { startHistories } from '../../../src/controllers/history/controller.ts';
 import { ParkedKeys } from '../../../src/controllers/parked-keys.ts';
@@ -35,6 +36,7 @@ async function replica(kube: FakeKube, answered = Promise.resolve(true)) {
     agents,
     namespaces: [],
     shares,
+    budgets: budgetsWithin(),
     worksIn(namespace: string) {
       passes.push(namespace);
       return answered;
@@ -139,7 +141,7 @@ test('a key that is due after its share has gone gets no pass, and a pass holds 
   expect(quiet).toEqual([false]);
 });
 
-test('the keys of objects that were deleted long ago are not parked for ever', () => {
+test('the keys of objects that were deleted long ago, or never existed, are not parked for ever', () => {
   const clock = new FakeClock();
   const shares = new OwnShares(clock);
   const enqueued: string[] = [];
@@ -150,7 +152,7 @@ test('the keys of objects that were deleted long ago are not parked for ever', (
     isUrgent: () => false,
     onLeft: undefined,
   });
-  for (const key of ['a/old', 'a/again', 'a/recent']) parked.admits(key);
+  for (const key of ['a/old', 'a/again', 'a/recent', 'a/only-named-by-a-label']) parked.admits(key);
   parked.note('a/old', 'DELETED');
   parked.note('a/again', 'DELETED');
   parked.note('a/again', 'ADDED');

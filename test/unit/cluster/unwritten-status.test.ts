@@ -1,6 +1,7 @@
 // If the operator is not allowed to read or write the status, the log, a metric and /readyz say so. /readyz uses denied().
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { startClusters, type ClusterController } from '../../../src/controllers/cluster/controller.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { KubeError } from '../../../src/errors.ts';
@@ -34,7 +35,7 @@ afterEach(() => controller.stop());
 
 function start(worksIn = () => Promise.resolve(true)): void {
   const log = pino({ level: 'info' }, { write: hear });
-  const leads = { worksIn, mayWrite: () => undefined };
+  const leads = { worksIn, mayWrite: () => undefined, budgets: budgetsWithin() };
   const options = { kube, writer: kube, etcd: new FakeEtcd(), settings, agents, namespaces: [], ...leads };
   const events = {
     record: (_: unknown, { reason, message }: Told) => hear(`${reason}: ${message}`),

@@ -2,7 +2,12 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { expect, test } from '@jest/globals';
 import { createEtcd } from '../../../src/etcd/client.ts';
-import { parseClusterVersion, parseMemberMetrics, parseProgress } from '../../../src/etcd/member-metrics.ts';
+import {
+  fetchProgress,
+  parseClusterVersion,
+  parseMemberMetrics,
+  parseProgress,
+} from '../../../src/etcd/member-metrics.ts';
 
 const page = `# HELP etcd_network_active_peers The current number of active peer connections.
 # TYPE etcd_network_active_peers gauge
@@ -84,6 +89,13 @@ async function metricsServer(answer: RequestListener) {
   const metricsPort = typeof address === 'object' && address !== null ? address.port : 0;
   return { server, at: { host: '127.0.0.1', serverName: 'a', port: 1, metricsPort } };
 }
+
+test('an endless answer of a member is refused', async () => {
+  const more = Buffer.alloc(65_536, '#');
+  const { server, at } = await metricsServer((_, answer) => answer.on('drain', () => answer.write(more)).write(more));
+  await expect(fetchProgress(at, 20_000)).rejects.toThrow('the answer has more than 4 MiB');
+  server.close().closeAllConnections();
+});
 
 test('only the metrics listener says why a member answers no client', async () => {
   let page = 'etcd_disk_defrag_inflight 1\netcd_server_has_leader 0\n';

@@ -1,5 +1,6 @@
 // The running controller of histories: which changes start a pass.
 import { afterEach, expect, test } from '@jest/globals';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { startHistories } from '../../../src/controllers/history/controller.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { createLog } from '../../../src/process/log.ts';
@@ -18,6 +19,7 @@ function start({ kube }: HistoryGround) {
     writer: kube,
     agents,
     namespaces: [],
+    budgets: budgetsWithin(),
     worksIn: (namespace) => Promise.resolve(asked.add(namespace).has(namespace)),
     mayWrite: () => undefined,
     events: { record: (_, { reason }) => waiting.get(reason)?.(), flush: () => Promise.resolve() },

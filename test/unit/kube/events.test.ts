@@ -149,6 +149,14 @@ describe('the recorder', () => {
     expect((await stored()).at(-1)).toMatchObject({ reason: 'MemberDown' });
   });
 
+  test('the Events of one namespace do not displace those of another', async () => {
+    const warning = { ...told, type: 'Warning' } as const;
+    for (let n = 0; n < 1_000; n += 1) recorder.record({ metadata: { ...cluster.metadata, uid: `u${n}` } }, warning);
+    recorder.record({ metadata: { ...cluster.metadata, namespace: 'other' } }, told);
+    await recorder.flush();
+    expect((await kube.list(events, { namespace: 'other' })).items).toHaveLength(1);
+  });
+
   test('an API server that asks for a break gets only Warnings meanwhile', async () => {
     kube.fail({ verb: 'create', error: new Throttled('too many', 4_000) });
     for (const reason of ['Refused', 'Dropped']) recorder.record(cluster, { ...told, reason });

@@ -1,6 +1,7 @@
 // The running controller of operations: it notices a new operation, records an Event, and reports a missing permission.
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import type { ControllerOptions } from '../../../src/controllers/loop.ts';
 import { startOperations } from '../../../src/controllers/operation/controller.ts';
 import { etcdOperations } from '../../../src/crd/kinds.ts';
@@ -34,6 +35,7 @@ function start(
     agents,
     writer: kube,
     namespaces,
+    budgets: budgetsWithin(),
     worksIn,
     mayWrite: () => undefined,
     events: { record: (_, event) => told.push(event), flush: () => Promise.resolve() },

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { startCertificates } from '../../../src/controllers/certificates/controller.ts';
 import { identitiesFrom } from '../../../src/controllers/certificates/identities.ts';
 import { startClusters } from '../../../src/controllers/cluster/controller.ts';
@@ -79,7 +80,7 @@ async function life(): Promise<Iterable<string>> {
   const retention = { whenDeleted: 'Delete', whenScaled: 'Delete', whenReplaced: 'Delete' } as const;
   await settled(ground, { size: 3, storage: { storageClassName: 'some', retention } });
   const operator = new Operator(ground);
-  operator.memory.noteSchedule(`${at.namespace}/${at.name}`, 'prod/nightly');
+  operator.memory.schedules.note(`${at.namespace}/${at.name}`, 'prod/nightly');
   await changeAll(ground, operator);
   await loseMember(ground, operator);
   await restartAll(ground, operator);
@@ -223,7 +224,12 @@ async function beside(): Promise<{ readonly clusters: Iterable<string>; readonly
   const stopping = new AbortController();
   const events = createEventRecorder({ kube, clock, instance: 'a' });
   const shared = { kube, writer: kube, events, namespaces: [], log: createLog('silent'), metrics: createMetrics() };
-  const options = { ...shared, worksIn: () => Promise.resolve(true), mayWrite: () => undefined };
+  const options = {
+    ...shared,
+    worksIn: () => Promise.resolve(true),
+    mayWrite: () => undefined,
+    budgets: budgetsWithin(),
+  };
   const controllers = [
     startClusters({ ...options, etcd: new FakeEtcd(), settings, agents }),
     startOperations({ ...options, agents }),

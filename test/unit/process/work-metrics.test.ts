@@ -1,5 +1,6 @@
 // The metrics that say which cluster costs most, and whether the operator keeps up: from a real loop.
 import { expect, test } from '@jest/globals';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { startLoop, type LoopOptions } from '../../../src/controllers/loop.ts';
 import { asKubeRequest } from '../../../src/kube/spending.ts';
 import { createLog } from '../../../src/process/log.ts';
@@ -10,7 +11,12 @@ import { FakeKube } from '../../support/fake-kube.ts';
 function loopOf(metrics: Metrics, options: Pick<LoopOptions, 'subject' | 'pass' | 'workers'>) {
   const kube = new FakeKube();
   const events = { record: () => undefined, flush: () => Promise.resolve() };
-  const rights = { namespaces: [], worksIn: () => Promise.resolve(true), mayWrite: () => undefined };
+  const rights = {
+    namespaces: [],
+    worksIn: () => Promise.resolve(true),
+    mayWrite: () => undefined,
+    budgets: budgetsWithin(),
+  };
   const shared = { kube, writer: kube, events, log: createLog('silent'), metrics, ...rights };
   const loop = startLoop(shared, { watches: [], onChange: () => undefined, ...options });
   return { ...loop, [Symbol.asyncDispose]: () => loop.stop() };

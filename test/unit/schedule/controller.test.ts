@@ -1,6 +1,7 @@
 // The running controller of schedules: a new schedule, and the end of its snapshot, each start a pass.
 import { afterEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { startSchedules } from '../../../src/controllers/schedule/controller.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { failed, ScheduleGround } from '../../support/schedules.ts';
@@ -19,6 +20,7 @@ test('a schedule takes its first snapshot at once, and hears how it ended', asyn
     kube: ground.kube,
     writer: ground.kube,
     namespaces: [],
+    budgets: budgetsWithin(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: { record: () => undefined, flush: () => Promise.resolve() },

@@ -1,6 +1,7 @@
 // The running controller of snapshots: it notices a new EtcdSnapshot and the end of an agent, and records Events.
 import { expect, test } from '@jest/globals';
 import { pino } from 'pino';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { startSnapshots } from '../../../src/controllers/snapshot/controller.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { agents } from '../../support/agents.ts';
@@ -19,6 +20,7 @@ test('a snapshot is taken by watching alone', async () => {
     kube: ground.kube,
     writer: ground.kube,
     namespaces: [],
+    budgets: budgetsWithin(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: { record: (_, { reason }) => told.get(reason)?.(), flush: () => Promise.resolve() },

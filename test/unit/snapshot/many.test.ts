@@ -1,6 +1,7 @@
 // Thousands of EtcdSnapshots: what the operator reads and creates does not grow with their number.
 import { beforeEach, expect, test } from '@jest/globals';
 import { pino } from 'pino';
+import { budgetsWithin } from '../../../src/controllers/budgets.ts';
 import { observeRestore } from '../../../src/controllers/cluster/observe/by-name.ts';
 import { startSnapshots } from '../../../src/controllers/snapshot/controller.ts';
 import { paced } from '../../../src/controllers/snapshot/plan.ts';
@@ -159,6 +160,7 @@ test('an operator that starts reads no snapshot of a schedule that is over', asy
     kube: ground.kube,
     writer: ground.kube,
     namespaces: [],
+    budgets: budgetsWithin(),
     worksIn: () => Promise.resolve(true),
     mayWrite: () => undefined,
     events: { record: () => begun.resolve(), flush: () => Promise.resolve() },

@@ -16,14 +16,22 @@ const userIn = (namespace: string): EtcdUser => ({
   metadata: { namespace, name: 'app', uid: namespace },
   spec: { cluster: at },
 });
-const [a, b, stranger] = [userIn('team-a'), userIn('team-b'), userIn('other')];
+const [a, b] = [userIn('team-a'), userIn('team-b')];
+const refused = {
+  type: 'Ready',
+  status: 'False',
+  reason: 'NotDelegated',
+  message: '',
+  lastTransitionTime: '',
+} as const;
+const stranger: EtcdUser = { ...userIn('other'), status: { observedGeneration: 1, conditions: [refused] } };
 const notes = (clusterID: string, ...grants: Grant[]) => ({
   data: { [grantsKey]: JSON.stringify({ clusterID, grants }) },
 });
 
 function watching(): Concerned {
   const concerned = new Concerned();
-  for (const user of [a, b, stranger]) concerned.users.set(`${user.metadata?.namespace ?? ''}/app`, user);
+  for (const user of [a, b, stranger]) concerned.byUser(`${user.metadata?.namespace ?? ''}/app`, user);
   return concerned;
 }
 

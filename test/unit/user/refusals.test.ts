@@ -3,6 +3,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { EtcdUserSpec } from '../../../src/crd/etcduser.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
 import { annotations } from '../../../src/crd/labels.ts';
+import { maxUserBytes } from '../../../src/crd/grants.ts';
 import { namespaces, secrets } from '../../../src/kube/objects.ts';
 import { delegating } from '../../support/accounts.ts';
 import { available, Bindings, grantFor, itsSecret, putNotes, serving } from '../../support/bindings.ts';
@@ -220,6 +221,15 @@ test('an operator that does not watch the namespace of the cluster says so, and 
   await b.create();
   expect(await b.settle()).toBe('Stalled NamespaceNotWatched');
   expect([...b.ground.kube.used]).not.toContain('get EtcdCluster');
+});
+
+test('too large EtcdUsers in a namespace stop a new login there, and not one that works', async () => {
+  await b.cluster();
+  await b.create();
+  b.userSizes.note('team-a/large', maxUserBytes + 1);
+  expect(await b.settle()).toBe('Stalled TooManyObjects');
+  await b.give();
+  expect(await b.settle()).toMatch(/^Ready/);
 });
 
 test('an operator without access to Secrets says so', async () => {

@@ -26,7 +26,9 @@ const askedBy = ({ namespace, uid, access: { login, user } }: AskingUser): Accou
 /** In the order of their rights to a name: what etcd has, what is noted as free, and then the older EtcdUser. */
 export const accountsOf: (o: Seen) => readonly KnownAccount[] = oncePerObject((o) => {
   if (o.grants === undefined) return [];
-  const { users, listed, notes, found } = o.grants;
+  const { users, listed, skipped = [], notes, found } = o.grants;
+  const isListed = (namespace: string) =>
+    (listed === 'all' || listed.includes(namespace)) && !skipped.includes(namespace);
   const byRole = <T extends Account>(all: readonly T[]) => new Map(all.map((each) => [roleOf(each), each]));
   const [inEtcd, noted] = [byRole(accountsInEtcd(o)), byRole(notes?.grants ?? [])];
   const askers = new Map(users.map((user) => [roleOf(askedBy(user)), user]));
@@ -41,7 +43,7 @@ export const accountsOf: (o: Seen) => readonly KnownAccount[] = oncePerObject((o
       role,
       isInEtcd: inEtcd.has(role),
       note: noted.get(role),
-      asker: askers.get(role) ?? (listed === 'all' || listed.includes(namespace) ? 'gone' : 'unknown'),
+      asker: askers.get(role) ?? (isListed(namespace) ? 'gone' : 'unknown'),
       found: found[role]?.entries,
     }),
   );

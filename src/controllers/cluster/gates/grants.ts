@@ -1,9 +1,10 @@
 // What the status of a cluster says about its EtcdUsers. These are only warnings: no EtcdUser stalls a cluster. Pure.
 import { delegatedPrefixes } from '../../../crd/access.ts';
-import { seedName } from '../../../crd/grants.ts';
+import { maxUserBytes, seedName } from '../../../crd/grants.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { accountRoles } from '../../../etcd/auth.ts';
 import { listedShortly, quoted, withFullStop } from '../../../values/sentence.ts';
+import { inMiB } from '../../../values/size-of.ts';
 import { accountsOf, askerOf, namesOfAccounts, strangersOf, type KnownAccount } from '../assess/accounts.ts';
 import { clusterName } from '../assess/identity.ts';
 import { isHibernated, isPaused } from '../assess/wanted.ts';
@@ -75,11 +76,13 @@ function unusableSeed(o: Observed): Words | undefined {
 function unknownUsers(o: Observed): Words | undefined {
   const unknown = accountsOf(o).filter((account) => account.asker === 'unknown' && hasAccess(account));
   if (unknown.length === 0) return undefined;
+  const remedy = unknown.some(({ namespace }) => o.grants?.skipped?.includes(namespace) === true)
+    ? `The EtcdUsers of one namespace must take at most ${inMiB(maxUserBytes)}: delete some, or their large annotations.`
+    : 'Let the operator watch their namespaces, and list EtcdUsers there.';
   return {
     reason: 'UsersNotUpdated',
     message: `The operator cannot list these EtcdUsers, so they keep their access also after a deletion: ${namesOf(unknown)}.`,
-    action:
-      'Let the operator watch their namespaces, and list EtcdUsers there. Or remove the namespaces from spec.auth.delegations.',
+    action: `${remedy} Or remove the namespaces from spec.auth.delegations.`,
   };
 }
 

@@ -2,12 +2,14 @@
 import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import type { Destination } from '../../../crd/destination.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
 import { labels, protectionPolicy } from '../../../crd/labels.ts';
 import type { Restore } from '../../../crd/restore.ts';
-import { KubeError } from '../../../errors.ts';
+import { isTooLarge, KubeError } from '../../../errors.ts';
 import { isNamespaceEnding, orAbsent, orUnknown } from '../../../kube/absent.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
+import { clusterListBytes } from '../../../kube/limits.ts';
 import {
   admissionPolicies,
   admissionPolicyBindings,
@@ -93,13 +95,14 @@ export async function observeAround(kube: Kube, toRead: ToRead, shared = new Sha
   };
 }
 
-/** Without the CRD of schedules, or without the permission to list them, the operator works as if there were none. */
+/** Without the CRD of schedules, without the permission to list them, or with too many, the operator works as if there were none: repairs go on. */
 async function observeSchedules(kube: Kube, { namespace, name }: Required<Name>): Promise<readonly ScheduleFacts[]> {
-  const found = await orUnknown(kube.list(etcdSnapshotSchedules, { namespace, cached: true }));
-  const ofCluster = (found?.items ?? []).filter(
-    ({ metadata, spec }) => spec.clusterName === name && !metadata?.deletionTimestamp,
+  const where = ({ metadata, spec }: EtcdSnapshotSchedule) => spec.clusterName === name && !metadata?.deletionTimestamp;
+  const listing = kube.list(etcdSnapshotSchedules, { namespace, cached: true, where, maxBytes: clusterListBytes });
+  const found = await orUnknown(listing).catch((error: unknown) =>
+    isTooLarge(error) ? undefined : Promise.reject(error),
   );
-  return ofCluster.map(scheduleFacts).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  return (found?.items ?? []).map(scheduleFacts).toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** The snapshot that the status names while the version changes. No watch reports it, so each observation reads it. */

@@ -1,5 +1,4 @@
 // Reads the EtcdUsers of a cluster, and what etcd has of them. A read that fails is no error: a repair must not depend on it.
-import { clusterOfUser } from '../../../crd/access.ts';
 import { usernamesOf } from '../../../crd/accounts.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import type { EtcdUser } from '../../../crd/etcduser.ts';
@@ -12,7 +11,9 @@ import type { Endpoint } from '../../../etcd/etcd.ts';
 import { isNamespaceEnding, orAbsent } from '../../../kube/absent.ts';
 import type { Kube } from '../../../kube/kube.ts';
 import { secrets, type ConfigMap } from '../../../kube/objects.ts';
+import { same } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { userLists } from '../../cluster-users.ts';
 import {
   accountsInEtcd,
   accountsOf,
@@ -67,10 +68,12 @@ async function withAccounts(
 }
 
 /** The list has the EtcdUsers of all clusters, so each cluster makes it only after a change. */
-function stillListed({ namespaces = [] }: Sources, { reads, last }: Remembered): ListedUsers | undefined {
+function stillListed(sources: Sources, { reads, last }: Remembered): ListedUsers | undefined {
   if (reads === undefined || last?.grants === undefined) return undefined;
-  const { users, listed } = last.grants;
-  return listed === 'all' || (listed.length > 0 && listed.length === namespaces.length) ? { users, listed } : undefined;
+  const { users, listed, skipped } = last.grants;
+  const now = userLists(sources, last.cluster);
+  const isComplete = (listed === 'all' || listed.length === now.lists.length) && same(skipped ?? [], now.skipped);
+  return isComplete ? withoutUndefined<ListedUsers>({ users, listed, skipped }) : undefined;
 }
 
 const stillEnding = ({ users }: ListedUsers, last: Seen | undefined): readonly string[] =>
@@ -86,33 +89,21 @@ function unknown(error: unknown): undefined {
   throw error;
 }
 
-/** An annotation of kubectl has the whole spec again. */
-function brief(user: EtcdUser): EtcdUser {
-  const { managedFields: _, annotations: __, ...metadata } = user.metadata ?? {};
-  return { ...user, metadata };
-}
-
-async function listUsers(
-  { kube, namespaces = [] }: Sources,
-  cluster: EtcdCluster,
-  cached: boolean,
-): Promise<ListedUsers> {
-  const isOurs = (user: EtcdUser) => {
-    const { namespace, name } = clusterOfUser(user);
-    return namespace === cluster.metadata?.namespace && name === cluster.metadata.name;
-  };
-  const scopes = namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
-  const lists = await Promise.all(
-    scopes.map((scope) => kube.list(etcdUsers, { ...scope, cached, brief }).catch(unknown)),
+async function listUsers(sources: Sources, cluster: EtcdCluster, cached: boolean): Promise<ListedUsers> {
+  const { lists, skipped } = userLists(sources, cluster);
+  const answers = await Promise.all(
+    lists.map((list) => sources.kube.list(etcdUsers, { ...list, cached }).catch(unknown)),
   );
   const ageOf = ({ metadata }: EtcdUser) =>
     [metadata?.creationTimestamp, metadata?.namespace, metadata?.name].join(' ');
-  const users = lists
-    .flatMap((list) => list?.items.filter(isOurs) ?? [])
+  const users = answers
+    .flatMap((answer) => answer?.items ?? [])
     .sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))
     .map((user) => askingUser(user, cluster));
-  const isAll = namespaces.length === 0 && lists[0] !== undefined;
-  return { users, listed: isAll ? 'all' : namespaces.filter((_, index) => lists[index] !== undefined) };
+  const answered = lists.filter((_, index) => answers[index] !== undefined);
+  const isAll = answered.some(({ namespace }) => namespace === undefined);
+  const listed = isAll ? 'all' : answered.flatMap(({ namespace }) => namespace ?? []);
+  return { users, listed, ...(skipped.length === 0 ? {} : { skipped }) };
 }
 
 async function readSeed(kube: Kube, o: Seen): Promise<GrantFacts['seed']> {

@@ -3,9 +3,10 @@ import { withDefaults } from '../../../crd/defaults.ts';
 import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { labels } from '../../../crd/labels.ts';
-import { KubeError } from '../../../errors.ts';
+import { isTooLarge, KubeError } from '../../../errors.ts';
 import { orAbsent } from '../../../kube/absent.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
+import { clusterListBytes } from '../../../kube/limits.ts';
 import {
   budgets,
   claims,
@@ -47,7 +48,7 @@ export interface KubeReads extends Labelled, Around {
   readonly logs: Logs;
 }
 
-/** The operator is allowed to read the EtcdCluster, but not all of its objects. */
+/** The operator has read the EtcdCluster, but a permission or a limit keeps it from reading all of its objects. */
 export interface Denied {
   readonly cluster: EtcdCluster;
   readonly denied: KubeError;
@@ -61,7 +62,7 @@ export async function observeLabelled(
   open = new OpenOperations(),
 ): Promise<Labelled | Denied | undefined> {
   const { namespace, name } = at;
-  const mine = { namespace, labels: { [labels.cluster]: name }, cached };
+  const mine = { namespace, labels: { [labels.cluster]: name }, cached, maxBytes: clusterListBytes };
   const [cluster, rest] = await Promise.allSettled([
     orAbsent(kube.get(etcdClusters, at).then(withAllDefaults)),
     permitted([
@@ -97,9 +98,10 @@ const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.r
 
 const withAllDefaults = (cluster: EtcdCluster): EtcdCluster => ({ ...cluster, spec: withDefaults(cluster.spec) });
 
-/** The status reports a missing permission. Any other error ends the pass. */
+/** The status reports a missing permission, or a limit. Any other error ends the pass. */
 export function deniedOr(cluster: EtcdCluster, error: unknown): Denied {
-  if (error instanceof KubeError && error.code === 'Forbidden') return { cluster, denied: error };
+  if (isTooLarge(error) || (error instanceof KubeError && error.code === 'Forbidden'))
+    return { cluster, denied: error };
   throw error;
 }
 

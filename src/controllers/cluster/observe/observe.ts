@@ -12,6 +12,7 @@ import { aborted } from '../../../values/aborted.ts';
 import { same } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import type { AgentSource } from '../../agent-program.ts';
+import type { UserScopes } from '../../cluster-users.ts';
 import type { OpenOperations } from '../../open-operations.ts';
 import { clusterNameOf, type ClusterName } from '../desired/names.ts';
 import { authNotesIn } from '../observed/auth.ts';
@@ -47,7 +48,7 @@ import {
   servicesToFind,
 } from './what-to-read.ts';
 
-export interface Sources {
+export interface Sources extends UserScopes {
   readonly kube: Kube;
   readonly etcd: Etcd;
   readonly feeders: Feeders;
@@ -57,8 +58,6 @@ export interface Sources {
   readonly operations?: OpenOperations;
   /** Default: each read of a cluster reads its nodes. */
   readonly nodes?: SharedNodes;
-  /** The namespaces that the operator watches. Default: all. */
-  readonly namespaces?: readonly string[];
   /** For a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
   readonly takeTurn?: (key: string) => boolean;
   /** Milliseconds since the epoch. */

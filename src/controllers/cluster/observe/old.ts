@@ -6,7 +6,7 @@ import { labels } from '../../../crd/labels.ts';
 import { clientPort } from '../../../etcd/arguments.ts';
 import { orAbsent, orUnknown } from '../../../kube/absent.ts';
 import type { Kube } from '../../../kube/kube.ts';
-import { pods, services, type Pod } from '../../../kube/objects.ts';
+import { pods, services, type KubeObject, type Pod } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isSwitchOpen } from '../assess/switch.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -53,7 +53,24 @@ const namedServices = (kube: Kube, { metadata: { namespace = '' } = {}, spec }: 
   Promise.all([...new Set(spec.standby?.services)].map((name) => orAbsent(kube.get(services, { namespace, name }))));
 
 const allServices = async (kube: Kube, { metadata: { namespace = '' } = {} }: EtcdCluster) =>
-  (await kube.list(services, { namespace, cached: true })).items;
+  (await kube.list(services, { namespace, cached: true, brief: withoutAnnotations })).items;
+
+/** A namespace can have thousands of objects of others. */
+const withoutAnnotations = <T extends KubeObject>(object: T): T => ({
+  ...object,
+  metadata: { ...object.metadata, annotations: {} },
+});
+
+/** What `oldPod` reads. */
+function briefPod({ metadata = {}, spec, status = {} }: Pod): Pod {
+  const { containerStatuses: _, initContainerStatuses: __, ...rest } = status;
+  const volumes = (spec?.volumes ?? []).filter(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined);
+  return withoutAnnotations({
+    metadata,
+    spec: { containers: [], volumes, hostNetwork: spec?.hostNetwork === true },
+    status: rest,
+  });
+}
 
 /** The Services of the members of an EtcdCluster have only the port for peers. */
 const isUnnamed =
@@ -65,7 +82,7 @@ const isUnnamed =
 
 /** A Pod that has ended still shows its address, which another Pod can have now. */
 async function otherPods(kube: Kube, { metadata: { namespace = '', uid } = {} }: EtcdCluster): Promise<Pod[]> {
-  const { items } = await kube.list(pods, { namespace, cached: true });
+  const { items } = await kube.list(pods, { namespace, cached: true, brief: briefPod });
   return items.filter(
     ({ metadata, status }) =>
       metadata?.labels?.[labels.clusterUID] !== uid && !['Succeeded', 'Failed'].includes(status?.phase ?? ''),
@@ -89,10 +106,10 @@ async function sourceCluster(
   if (id === undefined) return undefined;
   const lists = await Promise.all(
     [...new Set([metadata.namespace ?? '', ...namespacesOf(feeder)])].map((namespace) =>
-      orUnknown(kube.list(etcdClusters, { namespace, cached: true })),
+      orUnknown(kube.list(etcdClusters, { namespace, cached: true, where: (each) => each.status?.clusterID === id })),
     ),
   );
-  const found = lists.flatMap((list) => list?.items ?? []).find((each) => each.status?.clusterID === id);
+  const [found] = lists.flatMap((list) => list?.items ?? []);
   return found && oldCluster(found);
 }
 

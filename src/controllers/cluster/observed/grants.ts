@@ -22,6 +22,8 @@ export interface ListedUsers {
   readonly users: readonly AskingUser[];
   /** The namespaces whose EtcdUsers are known. */
   readonly listed: readonly string[] | 'all';
+  /** Except these: their EtcdUsers take too many bytes. */
+  readonly skipped?: readonly string[];
 }
 
 export interface AskingUser {

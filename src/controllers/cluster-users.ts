@@ -1,0 +1,26 @@
+// Lists the EtcdUsers that name one cluster, without the namespaces that are too large to read.
+import { clusterOfUser } from '../crd/access.ts';
+import type { EtcdCluster } from '../crd/etcdcluster.ts';
+import type { EtcdUser } from '../crd/etcduser.ts';
+import type { ListOptions } from '../kube/kube.ts';
+import type { UserSizes } from './user-sizes.ts';
+
+export interface UserScopes {
+  /** The namespaces that the operator watches. Default: all. */
+  readonly namespaces?: readonly string[];
+  /** Default: no namespace is too large. */
+  readonly userSizes?: UserSizes;
+}
+
+/** One list for all namespaces, or one for each that is watched. `skipped`: the namespaces that they leave out. */
+export function userLists(
+  { namespaces = [], userSizes }: UserScopes,
+  { metadata: { namespace: home = '', name } = {} }: EtcdCluster,
+): { readonly lists: readonly ListOptions<EtcdUser>[]; readonly skipped: readonly string[] } {
+  const skipped = userSizes?.oversized(home) ?? [];
+  const where = (user: EtcdUser): boolean =>
+    clusterOfUser(user).namespace === home && clusterOfUser(user).name === name;
+  if (namespaces.length === 0) return { lists: [{ where, exceptNamespaces: skipped }], skipped };
+  const read = namespaces.filter((namespace) => !skipped.includes(namespace));
+  return { lists: read.map((namespace) => ({ where, namespace })), skipped };
+}

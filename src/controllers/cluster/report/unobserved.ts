@@ -1,0 +1,93 @@
+// Plan and status of a cluster that the operator does not observe: it lacks a permission, or a limit of the namespace is reached. Pure.
+import { dated, type Verdict } from '../../../crd/conditions.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
+import { reasons, type Reason } from '../../../crd/reasons.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { stalled } from '../gates/rule.ts';
+import type { Plan } from '../plan.ts';
+import { history, planStatus } from './plan.ts';
+
+export interface Unobserved {
+  readonly decided: Plan;
+  /** The last status, without what is possibly no longer true. */
+  readonly status: EtcdClusterStatus;
+}
+
+interface Cause {
+  readonly reason: Reason;
+  readonly message: string;
+  readonly next: string;
+  readonly action: string;
+  /** For the condition Stalled. It is not cut off. */
+  readonly detail: string;
+  /** For the conditions that are unknown. */
+  readonly unknown: string;
+}
+
+/** `now` in milliseconds. `refusal`: the words of the API server. They begin with verb and kind, so a message that is cut off still has them. */
+export function forbidden(cluster: EtcdCluster, now: number, refusal: string): Unobserved {
+  const words = refusal.replace(/\.$/, '');
+  return unobserved(cluster, now, {
+    reason: 'MissingPermission',
+    message: `The operator lacks a permission, so it changes and repairs nothing: ${words}.`,
+    next: 'The operator tries again at least every 30 s.',
+    action:
+      'Apply the roles of the version that runs: `kubectl apply --server-side -k manifests/rbac`, or upgrade the Helm chart.',
+    detail: `Missing permissions: ${words}.`,
+    unknown: 'The operator is not allowed to check this. `status.members` shows an earlier state.',
+  });
+}
+
+/** `refusal`: which objects exceed which limit. */
+export function tooManyObjects(cluster: EtcdCluster, now: number, refusal: string): Unobserved {
+  const message = `The operator changes and repairs nothing, because ${refusal}.`;
+  return unobserved(cluster, now, {
+    reason: 'TooManyObjects',
+    message,
+    next: 'The operator tries again every minute.',
+    action: reasons.TooManyObjects.action,
+    detail: message,
+    unknown: 'The operator does not check this now. `status.members` shows an earlier state.',
+  });
+}
+
+export function tooManyClusters(cluster: EtcdCluster, now: number, max: number): Unobserved {
+  const message = `The operator does not create this cluster, because the namespace has reached its limit of ${String(max)} EtcdClusters.`;
+  return unobserved(cluster, now, {
+    reason: 'TooManyClusters',
+    message,
+    next: 'The operator looks for room every 30 s.',
+    action: 'Delete another EtcdCluster, or raise the memory limit of the operator: each MiB allows one cluster.',
+    detail: message,
+    unknown: 'The operator has not begun with this cluster.',
+  });
+}
+
+function unobserved(cluster: EtcdCluster, now: number, cause: Cause): Unobserved {
+  const { reason, message, next, action } = cause;
+  const decided: Plan = { ...stalled(reason, message, { next, action, lacks: 'everything' }), held: [] };
+  const { step: _, failuresTolerated: __, ...last } = cluster.status ?? { observedGeneration: -1 };
+  const status = withoutUndefined<EtcdClusterStatus>({
+    ...last,
+    observedGeneration: cluster.metadata?.generation ?? 0,
+    phase: cluster.metadata?.deletionTimestamp === undefined ? 'ActionNeeded' : 'Deleting',
+    plan: planStatus({ cluster, now }, decided),
+    history: history({ cluster, now }, decided),
+    conditions: Object.entries(verdicts(cause, cluster)).map(([type, verdict]) => dated(cluster, now, type, verdict)),
+  });
+  return { decided, status };
+}
+
+function verdicts(cause: Cause, { status }: EtcdCluster): Readonly<Record<string, Verdict>> {
+  const is = (status: Verdict['status'], message: string): Verdict => ({ status, reason: cause.reason, message });
+  const unknown = is('Unknown', cause.unknown);
+  return {
+    Ready: is('False', reasons[cause.reason].meaning),
+    Reconciling: is('False', 'No change is in progress.'),
+    Stalled: is('True', cause.detail),
+    Available: unknown,
+    UpToDate: unknown,
+    Degraded: unknown,
+    ...(status?.conditions?.some(({ type }) => type === 'BackedUp') === true ? { BackedUp: unknown } : {}),
+  };
+}

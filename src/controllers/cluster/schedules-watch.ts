@@ -1,0 +1,25 @@
+// Which clusters EtcdSnapshotSchedules name, as the watch reports it. Only these clusters list the schedules of their namespace.
+
+/** All keys are `namespace/name`. */
+export class WatchedSchedules {
+  readonly #clusterOf = new Map<string, string>();
+  /** By cluster, also before it exists. */
+  readonly #schedulesOf = new Map<string, Set<string>>();
+
+  /** Returns the clusters to look at: an edit of a schedule can name another cluster. */
+  note(cluster: string, schedule: string, isDeleted = false): readonly string[] {
+    const before = this.#clusterOf.get(schedule) ?? cluster;
+    const others = this.#schedulesOf.get(before);
+    if (others?.delete(schedule) === true && others.size === 0) this.#schedulesOf.delete(before);
+    if (isDeleted) this.#clusterOf.delete(schedule);
+    else {
+      this.#clusterOf.set(schedule, cluster);
+      this.#schedulesOf.set(cluster, (this.#schedulesOf.get(cluster) ?? new Set<string>()).add(schedule));
+    }
+    return [...new Set([before, cluster])];
+  }
+
+  name(cluster: string): boolean {
+    return this.#schedulesOf.has(cluster);
+  }
+}

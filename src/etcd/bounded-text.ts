@@ -1,0 +1,17 @@
+// Reads the answer of a Pod that a user controls: its size must not be up to the Pod.
+import { inMiB, MiB } from '../values/size-of.ts';
+
+/** The default of gRPC. The metrics of etcd have about 0.2 MiB. */
+export const maxAnswerBytes = 4 * MiB;
+
+/** Throws a RangeError for a longer answer, which ends the stream. */
+export async function boundedText(chunks: AsyncIterable<Uint8Array>): Promise<string> {
+  const parts: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const part of chunks) {
+    bytes += part.length;
+    if (bytes > maxAnswerBytes) throw new RangeError(`the answer has more than ${inMiB(maxAnswerBytes)}`);
+    parts.push(part);
+  }
+  return Buffer.concat(parts).toString('utf8');
+}

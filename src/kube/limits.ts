@@ -1,0 +1,32 @@
+// How much of the memory of a replica one namespace can use. All limits grow with the memory limit, so one setting raises them. Pure.
+// They are listed in docs/limits.md.
+import { MiB } from '../values/size-of.ts';
+
+export interface Limits {
+  /** EtcdClusters in one namespace. Only new ones are refused. */
+  readonly clusters: number;
+  /** The answers to one list, as the API server sends them. */
+  readonly listReceivedBytes: number;
+  /** What is kept of one list. */
+  readonly listKeptBytes: number;
+  /** What the running passes of a namespace have read. Above this, large passes run one at a time. */
+  readonly passBytes: number;
+  /** The caches of a namespace. What does not fit is read again. */
+  readonly cacheBytes: number;
+  /** The last observations of the clusters of a namespace. */
+  readonly observationBytes: number;
+}
+
+export const limitsWithin = (memoryBytes: number): Limits => ({
+  clusters: Math.floor(memoryBytes / MiB),
+  listReceivedBytes: memoryBytes / 2,
+  listKeptBytes: memoryBytes / 6,
+  passBytes: memoryBytes / 16,
+  cacheBytes: memoryBytes / 12,
+  observationBytes: memoryBytes / 12,
+});
+
+export const unlimited = limitsWithin(Infinity);
+
+/** For the objects of one kind with the label of one cluster. Nine Pods with the largest CAs take 2.5 MiB. */
+export const clusterListBytes = 4 * MiB;

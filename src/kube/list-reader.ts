@@ -1,0 +1,114 @@
+// Reads the answers to lists within the limits. It remembers large lists: each attempt also costs the API server the whole list.
+import { KubeError } from '../errors.ts';
+import { inMiB, MiB, sizeOf } from '../values/size-of.ts';
+import type { Clock } from './clock.ts';
+import type { ListOptions } from './kube.ts';
+import type { Limits } from './limits.ts';
+import { ListSplitter } from './list-stream.ts';
+import type { Kind, KubeObject } from './objects.ts';
+import { collectionPath, selectorsOf } from './paths.ts';
+import { passMemory } from './spending.ts';
+
+export interface ListMeta {
+  readonly resourceVersion: string;
+  readonly continue?: string;
+}
+
+/** One list, which can have several pages. */
+export interface Listing<T> {
+  readonly items: readonly T[];
+  readonly page: (chunks: AsyncIterable<Uint8Array>) => Promise<ListMeta>;
+}
+
+/** An answer of this size is slow also on a fast API server. */
+export const largeBytes = MiB;
+
+/** So long, a list that was too large is refused without a request. */
+const rememberedMs = 30_000;
+
+interface LargeList {
+  readonly until: number;
+  readonly bytes: number;
+  readonly refusal?: KubeError;
+}
+
+export class ListReader {
+  readonly #limits: Limits;
+  readonly #clock: Clock;
+  readonly #trim: <T extends KubeObject>(object: T) => T;
+  readonly #large = new Map<string, LargeList>();
+
+  constructor(limits: Limits, clock: Clock, trim: <T extends KubeObject>(object: T) => T) {
+    this.#limits = limits;
+    this.#clock = clock;
+    this.#trim = trim;
+  }
+
+  /** Resolves when the request can be sent. Both this and `page` throw a KubeError with the code TooLarge. */
+  async begin<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<Listing<T>> {
+    const { where = () => true, brief = (item) => item, maxBytes = this.#limits.listKeptBytes } = options;
+    const key = collectionPath(kind, options, { ...selectorsOf(options), maxBytes });
+    await this.#waitIfLarge(key);
+    const items: T[] = [];
+    const sizes = { received: 0, kept: 0 };
+    const keep = (text: string): void => {
+      const item = this.#trim<T>({ apiVersion: kind.apiVersion, kind: kind.kind, ...JSON.parse(text) });
+      if (!where(item)) return;
+      items.push(brief(item));
+      sizes.kept += sizeOf(items.at(-1));
+    };
+    const page = async (chunks: AsyncIterable<Uint8Array>): Promise<ListMeta> => {
+      const splitter = new ListSplitter();
+      for await (const chunk of chunks) {
+        const before = Math.max(sizes.received, sizes.kept);
+        sizes.received += chunk.length;
+        splitter.push(chunk).forEach(keep);
+        const limit = sizes.kept > maxBytes ? maxBytes : this.#limits.listReceivedBytes;
+        if (sizes.kept > maxBytes || sizes.received > limit) throw this.#refuse(key, tooLarge(kind, options, limit));
+        if (sizes.received > largeBytes) this.#remember(key, { bytes: sizes.received });
+        await passMemory()?.add(Math.max(sizes.received, sizes.kept) - before);
+      }
+      return JSON.parse(splitter.envelope()).metadata;
+    };
+    return { items, page };
+  }
+
+  /** The list can be refused during the wait. */
+  async #waitIfLarge(key: string): Promise<void> {
+    const large = this.#recall(key);
+    if (large !== undefined) await passMemory()?.expect(large.bytes);
+    this.#recall(key);
+  }
+
+  /** Throws a remembered refusal. */
+  #recall(key: string): LargeList | undefined {
+    const now = this.#clock.now();
+    for (const [each, { until }] of this.#large) if (until <= now) this.#large.delete(each);
+    const large = this.#large.get(key);
+    if (large?.refusal !== undefined) throw large.refusal;
+    return large;
+  }
+
+  /** Lists that run at the same time must not hide the size or the refusal of the one that got furthest. */
+  #remember(key: string, next: Omit<LargeList, 'until'>): void {
+    const known = this.#large.get(key);
+    if (known === undefined || known.bytes <= next.bytes)
+      this.#large.set(key, { ...next, until: this.#clock.now() + rememberedMs });
+  }
+
+  #refuse(key: string, refusal: KubeError): KubeError {
+    this.#remember(key, { bytes: Infinity, refusal });
+    return refusal;
+  }
+}
+
+function tooLarge<T>(
+  { plural }: Kind<KubeObject>,
+  { namespace, labels = {} }: ListOptions<T>,
+  limit: number,
+): KubeError {
+  const [label] = Object.entries(labels);
+  const which = label === undefined ? '' : ` with the label ${label.join('=')}`;
+  const where = namespace === undefined ? 'all namespaces' : `namespace ${namespace}`;
+  return new KubeError('TooLarge', `the ${plural}${which} in ${where} take more than ${inMiB(limit)}`);
+}

@@ -1,0 +1,89 @@
+// Bounds what the running passes of one namespace hold in memory. A pass counts each answer until it ends. While the namespace is above its
+// budget, only one of its large passes reads on, and the others wait for it. Small passes never wait, so repairs go on.
+import { KubeError } from '../errors.ts';
+import type { Clock } from './clock.ts';
+
+export interface PassMemory {
+  /** Counts bytes that the pass has read. Resolves when it can read on. Throws a KubeError after a long wait. */
+  add(bytes: number): Promise<void>;
+  /** The same wait, before a read that is expected to have this size. */
+  expect(bytes: number): Promise<void>;
+  /** The pass has ended. */
+  release(): void;
+}
+
+/** A pass over a cluster of three members reads about a third of this. */
+const smallBytes = 256 * 1024;
+
+/** Below the deadline of a request, during which a pass can wait. */
+const maxWaitMs = 8_000;
+
+interface Pass {
+  bytes: number;
+  isOver: boolean;
+}
+
+interface Namespace {
+  readonly passes: Set<Pass>;
+  /** The one pass that reads beyond the budget. */
+  exempt: Pass | undefined;
+  /** Wakes each waiting read, the oldest first. */
+  readonly waiting: Set<() => void>;
+}
+
+export class PassBudget {
+  readonly #maxBytes: number;
+  readonly #clock: Clock;
+  readonly #namespaces = new Map<string, Namespace>();
+
+  constructor(maxBytes: number, clock: Clock) {
+    this.#maxBytes = maxBytes;
+    this.#clock = clock;
+  }
+
+  begin(name: string): PassMemory {
+    const namespace = this.#namespaces.get(name) ?? { passes: new Set(), exempt: undefined, waiting: new Set() };
+    const pass: Pass = { bytes: 0, isOver: false };
+    this.#namespaces.set(name, namespace);
+    namespace.passes.add(pass);
+    return {
+      add: (bytes) => {
+        pass.bytes += bytes;
+        return this.#untilAllowed(namespace, pass, 0);
+      },
+      expect: (bytes) => this.#untilAllowed(namespace, pass, bytes),
+      release: () => {
+        pass.isOver = true;
+        namespace.passes.delete(pass);
+        if (namespace.exempt === pass) namespace.exempt = undefined;
+        if (namespace.passes.size === 0) this.#namespaces.delete(name);
+        for (const wake of namespace.waiting) wake();
+      },
+    };
+  }
+
+  async #untilAllowed(namespace: Namespace, pass: Pass, expected: number): Promise<void> {
+    if (this.#allows(namespace, pass, expected)) return;
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const wake = (): void => void (this.#allows(namespace, pass, expected) && resolve());
+    const words = 'other passes over this namespace hold too much memory';
+    const cancel = this.#clock.after(maxWaitMs, () => reject(new KubeError('Timeout', words)));
+    namespace.waiting.add(wake);
+    try {
+      await promise;
+    } finally {
+      namespace.waiting.delete(wake);
+      cancel();
+    }
+  }
+
+  /** Makes the pass exempt if it needs that, and no other one is. */
+  #allows(namespace: Namespace, pass: Pass, expected: number): boolean {
+    if (pass.isOver || pass === namespace.exempt || pass.bytes + expected <= smallBytes) return true;
+    let used = expected;
+    for (const each of namespace.passes) if (each !== namespace.exempt) used += each.bytes;
+    if (used <= this.#maxBytes) return true;
+    namespace.exempt ??= pass;
+    return pass === namespace.exempt;
+  }
+}

@@ -1,0 +1,17 @@
+// An estimate of the heap that a JSON value occupies. Its length as JSON would be far too low for many small fields. Pure.
+
+/** About what V8 needs for a field, and for the header of a string or an object. */
+const bytesPerValue = 24;
+
+export function sizeOf(value: unknown): number {
+  if (typeof value === 'string') return bytesPerValue + value.length;
+  if (typeof value !== 'object' || value === null) return bytesPerValue;
+  let bytes = bytesPerValue;
+  if (Array.isArray(value)) for (const item of value) bytes += sizeOf(item);
+  else for (const [name, field] of Object.entries(value)) bytes += name.length + sizeOf(field);
+  return bytes;
+}
+
+export const MiB = 1024 ** 2;
+
+export const inMiB = (bytes: number): string => `${String(Math.floor(bytes / MiB))} MiB`;
