@@ -28,7 +28,7 @@ export async function gcsStore(
   const account = secret === undefined ? undefined : await readAccount(credentials, secret);
   const agent = agents();
   const send = sender(authorization(account, agent, patience), agent);
-  const [{ apiEndpoint }, path] = [new Storage({ projectId }), `/storage/v1/b/${bucket}/o`];
+  const [{ apiEndpoint }, path] = [new Storage({ projectId }), `/storage/v1/b/${encodeURIComponent(bucket)}/o`];
   const objects = `${apiEndpoint}${path}`;
   const urlOf = (name: string): string => `${objects}/${encodeURIComponent(name)}`;
   return {
