@@ -904,6 +904,22 @@ test/contract/standby-source.test.ts:
   - the password of a source goes over https if any of its URLs has https
 test/unit/agent/feed-parts.test.ts:
   - only a client with the key gets the base, and gives orders
+test/unit/cluster/loop-network-policy.test.ts:
+  - a new cluster gets no Pod before its NetworkPolicy exists
+  - a NetworkPolicy that cannot be read or written stops no repair
+  - the operator neither changes nor deletes a foreign NetworkPolicy
+  - a NetworkPolicy is repaired also while Kubernetes refuses another step
+  - the status names a NetworkPolicy before the operator creates it
+  - a cluster without a NetworkPolicy makes no request for policies
+  - the operator is ready without the permissions for NetworkPolicies
+test/unit/cluster/rules/network-policy.test.ts:
+  - a refused NetworkPolicy does not prolong a cutover
+test/unit/cluster/network-policy-access.test.ts:
+  - an empty list of the NetworkPolicy admits nobody
+  - clients and delegated namespaces get only the client port
+  - a wildcard delegation admits only namespaces with an accepted EtcdUser
+  - peer and feeder ports admit only the Pods of the cluster and of the operator
+  - a tenant keeps its network access while EtcdUsers cannot be listed
 test/unit/cluster/loop-rest.test.ts:
   - a rest ends when an answer of a member differs
   - no cluster rests beyond a time at which its plan changes

@@ -47,6 +47,8 @@ rbac:
   # clusterRead: true
   # The operator issues the certificates of clusters with TLS. Without access to Secrets it cannot.
   secrets: true
+  # The operator creates the NetworkPolicies of clusters with spec.networkPolicy. Other clusters do not need this right.
+  networkPolicies: true
 
 # The image of etcd, for clusters whose spec does not name one. A change restarts their members, one at a time.
 etcdImage:

@@ -1831,6 +1831,296 @@ spec:
                         - PreferDualStack
                         - RequireDualStack
                       description: "Whether the Service has addresses of one or two IP families. Default: SingleStack."
+                networkPolicy:
+                  description: The ingress NetworkPolicy CLUSTER-members. It admits the operator, its Pods for this cluster, delegated namespaces, and the sources in these lists. It needs a network plugin that enforces policies. A change restarts no member.
+                  type: object
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: "The operator creates the policy and repairs it. Default: false."
+                      default: false
+                    clients:
+                      type: array
+                      maxItems: 32
+                      description: "Who can connect to port 2379. At most 32. Default: no application, also not in this namespace."
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A source of connections, as in the field from of a NetworkPolicy.
+                        x-kubernetes-validations:
+                          - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                            message: "an entry of networkPolicy needs podSelector, namespaceSelector or both, or else only ipBlock. For all Pods of this namespace, write podSelector: {}"
+                        type: object
+                        properties:
+                          podSelector:
+                            description: "Selects Pods, and {} selects all. Without namespaceSelector: in the namespace of the cluster."
+                            type: object
+                            properties:
+                              matchLabels:
+                                type: object
+                                description: Labels that all must match.
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                maxProperties: 16
+                                x-kubernetes-validations:
+                                  - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                                    message: the labels in a selector of networkPolicy must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                              matchExpressions:
+                                type: array
+                                maxItems: 8
+                                description: Requirements that all must be met.
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  description: A requirement on one label.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: in a selector of networkPolicy, In and NotIn need values, and Exists and DoesNotExist take none
+                                    - rule: self.key.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && (!has(self.values) || self.values.all(v, v.matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$')))
+                                      message: the labels in a selector of networkPolicy must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 317
+                                      description: The name of the label.
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: In and NotIn need values. Exists and DoesNotExist take none.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      description: The values for In and NotIn.
+                                      x-kubernetes-list-type: atomic
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        description: The value of a label.
+                                  required:
+                                    - key
+                                    - operator
+                          namespaceSelector:
+                            description: "Selects namespaces, and {} selects all. Without podSelector: all Pods in these namespaces."
+                            type: object
+                            properties:
+                              matchLabels:
+                                type: object
+                                description: Labels that all must match.
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                maxProperties: 16
+                                x-kubernetes-validations:
+                                  - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                                    message: the labels in a selector of networkPolicy must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                              matchExpressions:
+                                type: array
+                                maxItems: 8
+                                description: Requirements that all must be met.
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  description: A requirement on one label.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: in a selector of networkPolicy, In and NotIn need values, and Exists and DoesNotExist take none
+                                    - rule: self.key.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && (!has(self.values) || self.values.all(v, v.matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$')))
+                                      message: the labels in a selector of networkPolicy must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 317
+                                      description: The name of the label.
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: In and NotIn need values. Exists and DoesNotExist take none.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      description: The values for In and NotIn.
+                                      x-kubernetes-list-type: atomic
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        description: The value of a label.
+                                  required:
+                                    - key
+                                    - operator
+                          ipBlock:
+                            description: Addresses outside of the Pod network.
+                            type: object
+                            properties:
+                              cidr:
+                                type: string
+                                maxLength: 64
+                                description: An address range, such as 10.0.0.0/8.
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}/([0-9]|[12][0-9]|3[0-2])|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8]))$')
+                                    message: an ipBlock of networkPolicy takes address ranges such as 10.0.0.0/8 or fd00::/64. For one address, add /32 or /128
+                              except:
+                                type: array
+                                maxItems: 16
+                                description: Smaller ranges within cidr that are left out.
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  type: string
+                                  maxLength: 64
+                                  description: An address range.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}/([0-9]|[12][0-9]|3[0-2])|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8]))$')
+                                      message: an ipBlock of networkPolicy takes address ranges such as 10.0.0.0/8 or fd00::/64. For one address, add /32 or /128
+                            required:
+                              - cidr
+                    metrics:
+                      type: array
+                      maxItems: 8
+                      description: "Who can connect to port 2381, for example Prometheus. At most 8. Default: only the operator."
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: A source of connections, as in the field from of a NetworkPolicy.
+                        x-kubernetes-validations:
+                          - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                            message: "an entry of networkPolicy needs podSelector, namespaceSelector or both, or else only ipBlock. For all Pods of this namespace, write podSelector: {}"
+                        type: object
+                        properties:
+                          podSelector:
+                            description: "Selects Pods, and {} selects all. Without namespaceSelector: in the namespace of the cluster."
+                            type: object
+                            properties:
+                              matchLabels:
+                                type: object
+                                description: Labels that all must match.
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                maxProperties: 16
+                                x-kubernetes-validations:
+                                  - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                                    message: the labels in a selector of networkPolicy must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                              matchExpressions:
+                                type: array
+                                maxItems: 8
+                                description: Requirements that all must be met.
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  description: A requirement on one label.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: in a selector of networkPolicy, In and NotIn need values, and Exists and DoesNotExist take none
+                                    - rule: self.key.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && (!has(self.values) || self.values.all(v, v.matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$')))
+                                      message: the labels in a selector of networkPolicy must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 317
+                                      description: The name of the label.
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: In and NotIn need values. Exists and DoesNotExist take none.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      description: The values for In and NotIn.
+                                      x-kubernetes-list-type: atomic
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        description: The value of a label.
+                                  required:
+                                    - key
+                                    - operator
+                          namespaceSelector:
+                            description: "Selects namespaces, and {} selects all. Without podSelector: all Pods in these namespaces."
+                            type: object
+                            properties:
+                              matchLabels:
+                                type: object
+                                description: Labels that all must match.
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                maxProperties: 16
+                                x-kubernetes-validations:
+                                  - rule: self.all(k, k.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && self[k].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                                    message: the labels in a selector of networkPolicy must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                              matchExpressions:
+                                type: array
+                                maxItems: 8
+                                description: Requirements that all must be met.
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  description: A requirement on one label.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: in a selector of networkPolicy, In and NotIn need values, and Exists and DoesNotExist take none
+                                    - rule: self.key.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$') && (!has(self.values) || self.values.all(v, v.matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$')))
+                                      message: the labels in a selector of networkPolicy must be valid Kubernetes labels. A name is like team or example.com/team; a value has at most 63 letters, digits, dashes, dots and underscores
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 317
+                                      description: The name of the label.
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: In and NotIn need values. Exists and DoesNotExist take none.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      description: The values for In and NotIn.
+                                      x-kubernetes-list-type: atomic
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        description: The value of a label.
+                                  required:
+                                    - key
+                                    - operator
+                          ipBlock:
+                            description: Addresses outside of the Pod network.
+                            type: object
+                            properties:
+                              cidr:
+                                type: string
+                                maxLength: 64
+                                description: An address range, such as 10.0.0.0/8.
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}/([0-9]|[12][0-9]|3[0-2])|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8]))$')
+                                    message: an ipBlock of networkPolicy takes address ranges such as 10.0.0.0/8 or fd00::/64. For one address, add /32 or /128
+                              except:
+                                type: array
+                                maxItems: 16
+                                description: Smaller ranges within cidr that are left out.
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  type: string
+                                  maxLength: 64
+                                  description: An address range.
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^((25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}/([0-9]|[12][0-9]|3[0-2])|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8]))$')
+                                      message: an ipBlock of networkPolicy takes address ranges such as 10.0.0.0/8 or fd00::/64. For one address, add /32 or /128
+                            required:
+                              - cidr
                 deletionProtection:
                   type: boolean
                   description: "Kubernetes refuses to delete this cluster. This needs the admission policy of the operator. The deletion of the namespace still deletes the cluster. Default: false."
@@ -2893,6 +3183,10 @@ spec:
                   required:
                     - present
                     - sinceTime
+                networkPolicy:
+                  type: string
+                  maxLength: 253
+                  description: Name of the NetworkPolicy that the operator has created, or creates now.
                 certificateExpiryTime:
                   type: string
                   format: date-time

@@ -97,6 +97,10 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets/status]
     verbs: [patch]
+  # For clusters with spec.networkPolicy. Without this right, all other clusters work as usual.
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [get, watch, create, patch, delete]
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]

@@ -1,4 +1,5 @@
 # For a namespace that blocks incoming connections by default. All clusters in the namespace can then work.
+# spec.networkPolicy makes a narrower policy for one cluster: docs/network-policy.md. Policies add up, so do not use both.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -27,6 +28,16 @@ spec:
       ports:
         - port: 2379
         - port: 2381
+    # If somebody turns authentication on in a cluster without TLS, the operator reads the membership list at the peer port.
+    - from:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: etcd-operator-system
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: etcd-operator
+      ports:
+        - port: 2380
     # Clients, and the Pods that save snapshots: here all Pods of the namespace. Add a namespaceSelector for clients in other namespaces.
     - from:
         - podSelector: {}

@@ -10,6 +10,7 @@ import { image } from './image.ts';
 import { maintenance } from './maintenance.ts';
 import { messages, tooOld } from './messages.ts';
 import { annotations, labels } from './metadata.ts';
+import { networkPolicy } from './network-policy.ts';
 import { longestName, patterns, sizes, versionPattern } from './patterns.ts';
 import { pod } from './pod.ts';
 import { quorumLossSpec } from './quorum-loss.ts';
@@ -193,6 +194,7 @@ const spec = object(
       { default: 'Managed' },
     ),
     service,
+    networkPolicy: Type.Optional(networkPolicy),
     deletionProtection: flag(
       'Kubernetes refuses to delete this cluster. This needs the admission policy of the operator. The deletion of the namespace still deletes the cluster. Default: false.',
       { default: false },

@@ -120,6 +120,12 @@ export const messages = {
     'etcd.tracing.endpoint must be a host and a port, such as collector.monitoring:4317, without http:// or a path. For TLS, set caSecret',
   tracingRate: 'etcd.tracing.samplingRatePerMillion must be from 0 to 1000000',
   tracingSecret: 'etcd.tracing.caSecret must be the name of a Secret in the same namespace, such as collector-ca',
+  policyPeer:
+    'an entry of networkPolicy needs podSelector, namespaceSelector or both, or else only ipBlock. For all Pods of this namespace, write podSelector: {}',
+  policyOperator: 'in a selector of networkPolicy, In and NotIn need values, and Exists and DoesNotExist take none',
+  policyLabels: labelForm('the labels in a selector of networkPolicy'),
+  policyCIDR:
+    'an ipBlock of networkPolicy takes address ranges such as 10.0.0.0/8 or fd00::/64. For one address, add /32 or /128',
   tracingTwice: 'with etcd.tracing, remove the flags for distributed-tracing from etcd.extraArgs',
   argumentForm: 'etcd.extraArgs must name flags of etcd in lower case and without leading dashes, such as max-txn-ops',
   argumentDuration:

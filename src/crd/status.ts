@@ -284,6 +284,7 @@ export const status = object(
     tls: Type.Optional(tls),
     auth: Type.Optional(auth),
     tenants: Type.Optional(tenants),
+    networkPolicy: Type.Optional(text('Name of the NetworkPolicy that the operator has created, or creates now.')),
     certificateExpiryTime: Type.Optional(
       time('When the first certificate or CA ends. The operator renews each one before its end.'),
     ),

@@ -2,7 +2,7 @@
 import type { Lacks, Rule, Verdict } from '../controllers/cluster/gates/rule.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import {
-  asideRule,
+  asideRules,
   planAside,
   planWith,
   rules,
@@ -35,11 +35,12 @@ export function explainRules(o: Observed): Explained {
   }));
   const plan = planOrFault(recorded, o);
   const answers = rules.map((rule) => [rule.name, sentenceOf(rule, o, plan, asked)] as const);
-  return { plan, answers: o.grants === undefined ? answers : [...answers, [asideRule.name, besidePlan(o, plan)]] };
+  const beside = asideRules.filter((rule) => rule.concerns(o));
+  return { plan, answers: [...answers, ...beside.map((rule) => [rule.name, besidePlan(rule, o, plan)] as const)] };
 }
 
-function besidePlan(o: Observed, plan: Plan): string {
-  const answer = ask(asideRule, o);
+function besidePlan(rule: Rule, o: Observed, plan: Plan): string {
+  const answer = ask(rule, o);
   const isAsked = answer?.kind !== 'act' || (plan.reason !== 'Bug' && planAside(o, plan) !== undefined);
   return isAsked ? words(answer) : `not asked: ${plan.reason} goes first; alone it ${words(answer)}`;
 }

@@ -4,6 +4,7 @@ import type {
   V1ConfigMap,
   V1Lease,
   V1Namespace,
+  V1NetworkPolicy,
   V1Node,
   V1ObjectMeta,
   V1PersistentVolume,
@@ -39,6 +40,7 @@ export type Secret = Raw<V1Secret>;
 export type Service = Raw<V1Service>;
 export type ServiceAccount = Raw<V1ServiceAccount>;
 export type Budget = Raw<V1PodDisruptionBudget>;
+export type NetworkPolicy = Raw<V1NetworkPolicy>;
 export type Node = Raw<V1Node>;
 export type Namespace = Raw<V1Namespace>;
 export type Lease = Raw<V1Lease>;
@@ -99,6 +101,13 @@ export const budgets: Kind<Budget> = {
   apiVersion: 'policy/v1',
   kind: 'PodDisruptionBudget',
   plural: 'poddisruptionbudgets',
+  namespaced: true,
+};
+
+export const networkPolicies: Kind<NetworkPolicy> = {
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'NetworkPolicy',
+  plural: 'networkpolicies',
   namespaced: true,
 };
 

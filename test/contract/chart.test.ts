@@ -247,6 +247,15 @@ describe('values', () => {
     expect(kinds(await rendered(helm, chart, '--set', 'networkPolicy=true'))).toContain('NetworkPolicy');
   });
 
+  test.each([
+    ['rbac.networkPolicies=false', false],
+    ['rbac.networkPolicies=null', true],
+    ['watchNamespaces={a}', true],
+  ])('with %s, a role has the rights for NetworkPolicies: %s', async (values, hasRights) => {
+    const roles = (await rendered(helm, chart, '--set', values)).filter(({ kind }) => kind.endsWith('Role'));
+    expect(text(roles).includes('networkpolicies')).toBe(hasRights);
+  });
+
   test('deletionProtection.enabled switches the admission policy, which comes with the kinds where only some namespaces are watched', async () => {
     const has = async (values: string) => {
       const found = kinds(await rendered(helm, chart, '--set', values));

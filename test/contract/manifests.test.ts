@@ -116,6 +116,7 @@ describe('the ServiceAccount', () => {
     ['/services', ['get', 'list', 'watch', 'create', 'patch', 'delete']],
     ['policy/poddisruptionbudgets', ['get', 'watch', 'create', 'patch', 'delete']],
     ['policy/poddisruptionbudgets/status', ['patch']],
+    ['networking.k8s.io/networkpolicies', ['get', 'watch', 'create', 'patch', 'delete']],
     ['events.k8s.io/events', ['create', 'patch']],
     ['/persistentvolumes', ['get']],
     ['/nodes', ['get', 'watch']],

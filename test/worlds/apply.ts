@@ -78,6 +78,9 @@ const ofAll: { readonly [K in OfAll]: (step: Extract<StepOfAll, { kind: K }>, w:
   NoteGrants: (_, w) => w,
   CreateSeed: (_, w) => w,
   OwnSeed: (_, w) => w,
+  // No world has a NetworkPolicy.
+  ApplyNetworkPolicy: (_, w) => w,
+  DeleteNetworkPolicy: (_, w) => w,
   // No world is a copy.
   SetPhase: (_, w) => w,
   CreateFeeder: (_, w) => w,
@@ -120,6 +123,8 @@ type OfAll =
   | 'CreateSeed'
   | 'OwnSeed'
   | 'NoteAuth'
+  | 'ApplyNetworkPolicy'
+  | 'DeleteNetworkPolicy'
   | StandbyStep['kind']
   | SwitchStep['kind'];
 const isOfAll = (step: Step): step is StepOfAll => Object.hasOwn(ofAll, step.kind);

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { needs, type Rule } from '../../src/controllers/cluster/gates/rule.ts';
-import { asideRule, rules } from '../../src/controllers/cluster/plan.ts';
+import { asideRules, rules, type StagedRule } from '../../src/controllers/cluster/plan.ts';
 import { stages } from '../../src/controllers/cluster/stages.ts';
 import { reasons } from '../../src/crd/reasons.ts';
 import type { Nature, ReasonFacts } from '../../src/crd/reasons/reason.ts';
@@ -39,7 +39,7 @@ const nameOf = (test: string): string => basename(test, '.test.ts');
 /** The tests of a rule are those that import it. The ones with its name come first. */
 function testRows(): readonly string[] {
   const imports = [...importsOfTests()];
-  return [...rules, asideRule].map((rule) => {
+  return [...rules, ...asideRules].map((rule) => {
     const file = join(cluster, fileOf(rule));
     const tests = imports.filter(([, imported]) => imported.includes(file)).map(([test]) => test);
     if (tests.length === 0) throw new Error(`no test imports the rule ${rule.name}`);
@@ -69,6 +69,11 @@ ${rows.join('\n')}
 `;
 }
 
+function asideLine(rule: StagedRule): string {
+  const wants = rule.needs.length === 0 ? '' : ` It needs: ${rule.needs.join(', ')}.`;
+  return `- [\`${rule.name}\`](../src/controllers/cluster/${fileOf(rule)}): ${rule.does} The danger that it avoids: ${rule.avoids}${wants}`;
+}
+
 export function rulesPage(): string {
   return `# The rules
 
@@ -86,7 +91,9 @@ A rule has no answer, acts, waits (the wait ends by itself), or is stalled (a pe
 ${stages.map(stageSection).join('\n')}
 ## Beside the plan
 
-[\`${asideRule.name}\`](../src/controllers/cluster/${fileOf(asideRule)}) acts in each pass whose plan has no act, or an act that is refused again. Its acts are in no condition of the cluster. ${asideRule.does} The danger that it avoids: ${asideRule.avoids} It needs: ${asideRule.needs.join(', ')}.
+These rules act in each pass whose plan has no act, or an act that is refused again. Their acts are in no condition of the cluster.
+
+${asideRules.map(asideLine).join('\n')}
 
 ## The needs
 

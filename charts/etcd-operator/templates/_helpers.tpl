@@ -161,6 +161,12 @@ helm.sh/resource-policy: keep
 - apiGroups: [policy]
   resources: [poddisruptionbudgets/status]
   verbs: [patch]
+{{- /* An upgrade with --reuse-values lacks the value. */}}
+{{- if dig "networkPolicies" true .Values.rbac }}
+- apiGroups: [networking.k8s.io]
+  resources: [networkpolicies]
+  verbs: [get, watch, create, patch, delete]
+{{- end }}
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]

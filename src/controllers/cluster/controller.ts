@@ -12,6 +12,7 @@ import {
   budgets as disruptionBudgets,
   claims,
   configMaps,
+  networkPolicies,
   nodes,
   pods,
   services,
@@ -234,6 +235,7 @@ function watched(namespaces: readonly string[]): readonly Watched[] {
     { kind: etcdOperations, scope },
     { kind: etcdSnapshotSchedules, scope, optional: true },
     { kind: etcdUsers, scope, optional: true },
+    { kind: networkPolicies, scope: { ...scope, labels: ours }, optional: true },
     ...[pods, claims, configMaps, services, disruptionBudgets].map((kind): Watched => ({
       kind,
       scope: { ...scope, labels: ours },

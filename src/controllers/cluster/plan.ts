@@ -7,6 +7,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { wait, type Act, type Held, type Lacks, type Need, type Rule } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
 import { grants } from './rules/aside/grants.ts';
+import { tenantNamespaces } from './rules/aside/tenant-namespaces.ts';
 import { stages } from './stages.ts';
 
 /** A rule with all that it needs. */
@@ -52,18 +53,26 @@ export function planWith(rules: readonly StagedRule[], o: Observed): Plan {
   return overtaking?.act === undefined ? { ...act, held } : { ...overtaking.act, held: overtaking.held };
 }
 
-/** Works beside the plan: its acts are in no condition, and no wait of another rule holds it back unless a need is missing. */
-export const asideRule: StagedRule = {
-  ...grants,
-  needs: ['own leader', 'running members', 'started members', 'own data', 'quorum', 'user'],
-};
+interface AsideRule extends StagedRule {
+  /** False for a cluster that has nothing to do with the rule. */
+  readonly concerns: (o: Observed) => boolean;
+}
+
+/** These work beside the plan: their acts are in no condition, and no wait of another rule holds them back unless a need is missing. */
+export const asideRules: readonly AsideRule[] = [
+  { ...tenantNamespaces, needs: [], concerns: (o) => o.networkPolicy !== undefined },
+  {
+    ...grants,
+    needs: ['own leader', 'running members', 'started members', 'own data', 'quorum', 'user'],
+    concerns: (o) => o.grants !== undefined,
+  },
+];
 
 /** For a pass whose plan has no act, or an act that is refused again. */
 export function planAside(o: Observed, plan: Plan): Act | undefined {
-  if (o.grants === undefined) return undefined;
   if (plan.kind === 'act' && (o.refused === undefined || plan.lacks !== undefined)) return undefined;
-  const { act } = ask([asideRule], o, []);
-  return act && ask(rules, o, [], () => false).held.some(({ lacks }) => lacksNeed(asideRule, lacks)) ? undefined : act;
+  const rule = asideRules.find((each) => each.concerns(o) && ask([each], o, []).act !== undefined);
+  return rule && ask([rule], o, ask(rules, o, [], () => false).held).act;
 }
 
 /** The act that goes before one that was refused. An act that yields waits as long as anything is refused. */

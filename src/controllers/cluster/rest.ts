@@ -51,6 +51,7 @@ const watched: ReadonlySet<string> = new Set<keyof Observed>([
   'login',
   'members',
   'membership',
+  'networkPolicy',
   'nodes',
   'now',
   'protection',

@@ -36,6 +36,7 @@ import { finalizer } from './rules/objects/finalizer.ts';
 import { invalidSpec } from './rules/objects/invalid-spec.ts';
 import { metadata } from './rules/objects/metadata.ts';
 import { nameConflict } from './rules/objects/name-conflict.ts';
+import { networkPolicy } from './rules/objects/network-policy.ts';
 import { pause } from './rules/objects/pause.ts';
 import { replaced } from './rules/objects/replaced.ts';
 import { restoreInPlace } from './rules/objects/restore-in-place.ts';
@@ -108,6 +109,7 @@ export const stages: readonly Stage[] = [
       { rule: retained, needs: [] },
       { rule: invalidSpec, needs: [] },
       { rule: turn, needs: [] },
+      { rule: networkPolicy, needs: [] },
       { rule: services, needs: ['names'] },
       { rule: addresses, needs: ['names'] },
       { rule: metadata, needs: [] },

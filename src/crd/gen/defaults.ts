@@ -316,6 +316,13 @@ export const specDefaults = {
         }
       }
     },
+    "networkPolicy": {
+      "properties": {
+        "enabled": {
+          "default": false
+        }
+      }
+    },
     "deletionProtection": {
       "default": false
     },

@@ -67,6 +67,10 @@ export const personReasons = {
     'The status was lost while the cluster was being created.',
     'Delete the EtcdCluster and its PVCs, and create it again. No client has written to it yet.',
   ),
+  NetworkPolicyMissing: person(
+    'A new cluster does not start, because the operator cannot create its NetworkPolicy.',
+    'Give the operator the permissions for NetworkPolicies, or delete the foreign policy with the same name. Or set `networkPolicy.enabled` to false.',
+  ),
   NameTaken: person(
     'Another object has a name that this cluster needs.',
     'Delete that object. Only a new cluster can get another name instead.',

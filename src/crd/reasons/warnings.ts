@@ -12,6 +12,14 @@ export const warningReasons = {
     'The Secret in `etcd.tracing.caSecret` is missing, or has no CA. Members that start now try the collector without encryption.',
     'Put the CA into `ca.crt` of that Secret, as PEM. Then restart the members.',
   ),
+  NetworkPolicyNotApplied: warning(
+    'The operator cannot keep the NetworkPolicy as the spec asks. It still repairs the members.',
+    'Give the operator the permissions for NetworkPolicies, or delete the foreign policy with the same name.',
+  ),
+  OperatorNotAdmitted: warning(
+    'No selector matches the operator, so the NetworkPolicy of the cluster has no rule for it.',
+    'Run the operator in a Pod with the label `app.kubernetes.io/name`, and without `hostNetwork`. Or admit it in a NetworkPolicy of your own.',
+  ),
   PasswordUnencrypted: warning(
     'The source of a copy has only http, so the feeder sends the password unencrypted.',
     'If the source has https too, set `standby.endpoints.urls` to that. Otherwise change the password after the takeover.',

@@ -29,6 +29,8 @@ export const workReasons = {
     'LabellingPods',
   ),
   LabelingObjects: work('The operator updates the labels and annotations of ConfigMaps and the PodDisruptionBudget.'),
+  ApplyingNetworkPolicy: work('The operator creates or updates the NetworkPolicy. No member restarts.'),
+  RemovingNetworkPolicy: work('The operator deletes the NetworkPolicy.'),
   ApplyingBudget: work('The operator updates the PodDisruptionBudget, so that drains leave a quorum of the voters.'),
   RemovingBudget: work('The operator deletes the PodDisruptionBudget.'),
   AddingLearner: work('A new member joins as a learner. A learner has no vote yet.'),

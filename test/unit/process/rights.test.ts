@@ -31,6 +31,7 @@ import { recording } from '../../support/history-ground.ts';
 import { edit, isGone, remove, settled, uidsOf } from '../../support/lifecycle.ts';
 import { untilSettled } from '../../support/loop-end.ts';
 import { at, Ground, Operator } from '../../support/loop.ts';
+import { addOperator } from '../../support/restored-ground.ts';
 import { slowKubelet } from '../../support/slow-kubelet.ts';
 import { ScheduleGround, Schedules } from '../../support/schedules.ts';
 import { at as snapshotAt, running, SnapshotGround, Snapshots, stored } from '../../support/snapshots.ts';
@@ -60,6 +61,7 @@ function allowedBy(path: string): readonly string[] {
 const plurals: Readonly<Record<string, string>> = {
   ValidatingAdmissionPolicy: 'validatingadmissionpolicies',
   StorageClass: 'storageclasses',
+  NetworkPolicy: 'networkpolicies',
 };
 
 function rightOf(call: string): string {
@@ -77,6 +79,7 @@ async function life(): Promise<Iterable<string>> {
   const ground = new Ground();
   const growing = { metadata: { name: 'some' }, provisioner: 'test', allowVolumeExpansion: true };
   await ground.others.create(storageClasses, growing);
+  await addOperator(ground);
   const retention = { whenDeleted: 'Delete', whenScaled: 'Delete', whenReplaced: 'Delete' } as const;
   await settled(ground, { size: 3, storage: { storageClassName: 'some', retention } });
   const operator = new Operator(ground);
@@ -99,6 +102,9 @@ async function changeAll(ground: Ground, operator: Operator): Promise<void> {
     { resources: { requests: { cpu: '200m' } } },
     { etcd: { snapshotCount: 20_000 } },
     { version: '3.6.15' },
+    { networkPolicy: { enabled: true } },
+    { networkPolicy: { clients: [{ podSelector: {} }] } },
+    { networkPolicy: null },
   ];
   for (const change of changes) {
     await edit(ground, change);

@@ -98,7 +98,7 @@ export const feederHost = ({ name, namespace, domain }: ClusterName): string =>
   `${feederName(name)}.${namespace}.svc.${domain}`;
 
 /** Equal URLs would give the votes equal IDs. */
-const votePorts = Array.from({ length: Math.max(...sizes) }, (_, i) => ({
+export const votePorts = Array.from({ length: Math.max(...sizes) }, (_, i) => ({
   name: `feeder-${String(i + 1)}`,
   port: feederPort + i + 1,
 }));

@@ -25,6 +25,7 @@ export const clientService = (cluster: string): string => `${cluster}-client`;
 export const peersService = (cluster: string): string => `${cluster}-peers`;
 export const ticketName = (member: string): string => `${member}-ticket`;
 export const authNotesName = (cluster: string): string => `${cluster}-auth`;
+export const networkPolicyName = (cluster: string): string => `${cluster}-members`;
 /** Of the Service and the Secret. The Pod also has its number. */
 export const feederName = (cluster: string): string => `${cluster}-feeder`;
 export const imagePodName = (member: string): string => `${member}-image`;

@@ -32,6 +32,7 @@ import { observeGrants } from './grants.ts';
 import { foreignMembers, isOf, joinMembers, joinSuccessor, retainedObjects, takenNames } from './join.ts';
 import { deniedOr, observeLabelled, type Denied, type KubeReads, type Labelled } from './kube.ts';
 import { observeLogin } from './login.ts';
+import { observeNetworkPolicy } from './network-policy.ts';
 import { observeOld } from './old.ts';
 import type { SharedNodes } from './shared-nodes.ts';
 import { observeStandby } from './standby.ts';
@@ -114,7 +115,8 @@ export async function observeCluster(
     );
     const left = await observeCheck(sources, observation.asked, compared);
     const collectorCA = await observeCollectorCA(sources, labelled, remembered);
-    const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...left };
+    const policy = await observeNetworkPolicy(sources, compared, remembered);
+    const observed = { ...compared, ...(grants && { grants }), ...collectorCA, ...policy, ...left };
     return { ...observation, observed: deepFreeze(observed) };
   } catch (error) {
     if (outdated.aborted) return 'outdated';

@@ -11,6 +11,7 @@ import type { Fence } from './fence.ts';
 import type { LoginFacts } from './login.ts';
 import type { GrantFacts, RefusedStep } from './grants.ts';
 import type { Member } from './member.ts';
+import type { PolicyFacts } from './network-policy.ts';
 import type { NodeFacts } from './node.ts';
 import type { OldObjects } from './old.ts';
 import type { Restart, Task } from './operation.ts';
@@ -49,6 +50,8 @@ export interface Observed {
   readonly grants?: GrantFacts;
   readonly services: readonly Service[];
   readonly budget?: Budget;
+  /** Absent if the spec enables no NetworkPolicy, and the status names none. */
+  readonly networkPolicy?: PolicyFacts;
   /** Objects of others with names that the cluster needs. `object`: `Kind/name`. */
   readonly taken: readonly { readonly object: string; readonly owner: string }[];
   /** PVCs and Pods that an earlier cluster with the same name left. */

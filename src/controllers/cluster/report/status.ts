@@ -27,6 +27,7 @@ import { targetOf, type Step } from '../steps/step.ts';
 import { backupStatus, integrityOfHistory } from './backup.ts';
 import { conditions, lastSnapshot } from './conditions.ts';
 import { memberStatuses } from './members.ts';
+import { networkPolicyStatus } from './network-policy.ts';
 import { phaseOf, rolloutStatus } from './phase.ts';
 import { history, planStatus, type Failure } from './plan.ts';
 import { highestRaftIndex, quorumLoss, recoveriesOf } from './quorum-loss.ts';
@@ -42,6 +43,7 @@ export function statusOf(o: Observed, plan: Plan, failure?: Failure): EtcdCluste
     ...tlsStatus(o),
     auth: authStatus(o),
     tenants: tenantsStatus(o),
+    networkPolicy: networkPolicyStatus(o, plan),
     ...versions(o),
     ...counts(o),
     ...sizes(o),

@@ -7,6 +7,7 @@ import { leaksWatches, minorOf, minors } from '../../../etcd/versions.ts';
 import { isAuthOn, wantsAuth } from '../assess/auth.ts';
 import { answerOf, presumedVoters } from '../assess/members.ts';
 import { grantWarnings } from '../gates/grants.ts';
+import { policyWarnings } from '../gates/network-policy.ts';
 import { lineBreaks, unusablePasswords } from '../gates/passwords.ts';
 import { formerTenants } from '../gates/tenants.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -22,6 +23,7 @@ const checks: readonly ((o: Observed) => Warning | readonly Warning[] | undefine
   sourceWroteOn,
   servicesNotMoved,
   formerTenants,
+  policyWarnings,
   grantWarnings,
   unusablePasswords,
   leakingWatches,

@@ -7,6 +7,7 @@ import { clusterSteps, snapshotSteps, type ClusterStep, type SnapshotStep } from
 import type { Clients, Definitions } from './definition.ts';
 import { membershipSteps, spaceSteps, type MembershipStep, type SpaceStep } from './etcd.ts';
 import { grantSteps, type GrantStep } from './grants.ts';
+import { networkPolicySteps, type NetworkPolicyStep } from './network-policy.ts';
 import {
   budgetSteps,
   metadataSteps,
@@ -33,6 +34,7 @@ export type Step =
   | LatchStep
   | MembershipStep
   | MetadataStep
+  | NetworkPolicyStep
   | PodStep
   | ResizeStep
   | RestorePodStep
@@ -56,6 +58,7 @@ const definitions: Definitions<Step> = {
   ...latchSteps,
   ...membershipSteps,
   ...metadataSteps,
+  ...networkPolicySteps,
   ...podSteps,
   ...resizeSteps,
   ...restorePodSteps,

@@ -1,0 +1,52 @@
+// Which NetworkPolicy a cluster needs, and how the stored one differs. Pure.
+import { delegatedPrefixes } from '../../../crd/access.ts';
+import type { NetworkPolicy } from '../../../kube/objects.ts';
+import { same } from '../../../values/same.ts';
+import { desiredNetworkPolicy, lastNamespacesIn } from '../desired/network-policy.ts';
+import { isAsDesired } from '../desired/user-fields.ts';
+import type { Observed } from '../observed/observed.ts';
+import { clusterName } from './identity.ts';
+import { namespacesOfTenants } from './tenants.ts';
+
+export const wantsPolicy = ({ cluster }: Observed): boolean => cluster.spec.networkPolicy?.enabled === true;
+
+export const isPolicyRefused = ({ refused }: Observed): boolean =>
+  refused?.plan === 'ApplyingNetworkPolicy' || refused?.plan === 'RemovingNetworkPolicy';
+
+/** The cluster has never had a member or a feeder, so a wait for the policy delays no repair. */
+export function isBeforeFirstPod({ cluster, members }: Observed): boolean {
+  const { clusterID, bootstrap, standby } = { ...cluster.status };
+  return members.length === 0 && [clusterID, bootstrap, standby?.feeder].every((each) => each === undefined);
+}
+
+/** Tenants come from the notes and from etcd, and not from a list of EtcdUsers. So they keep their access while that list cannot be read. */
+export const wantedPolicy = (o: Observed): NetworkPolicy => policyWith(o, namespacesOfTenants(o));
+
+/** `Tenants`: only in namespaces that a wildcard of a delegation matches. */
+export function policyDifference(o: Observed): 'None' | 'Tenants' | 'Other' {
+  const live = o.networkPolicy?.live;
+  if (live === undefined) return 'Other';
+  if (isSamePolicy(live, wantedPolicy(o))) return 'None';
+  return isSamePolicy(live, policyWith(o, lastNamespacesIn(live))) ? 'Tenants' : 'Other';
+}
+
+function policyWith(o: Observed, candidates: readonly string[]): NetworkPolicy {
+  const { spec } = o.cluster;
+  const isDelegated = (namespace: string): boolean => delegatedPrefixes(o.cluster, namespace).length > 0;
+  const named = new Set((spec.auth?.delegations ?? []).flatMap(({ namespaces }) => namespaces));
+  return desiredNetworkPolicy({
+    cluster: clusterName(o),
+    lists: spec.networkPolicy ?? {},
+    operator: o.networkPolicy?.operator,
+    hasFeeder: spec.standby !== undefined || (o.standby?.pods ?? []).length > 0,
+    delegated: [...named].filter((name) => !name.endsWith('*') && isDelegated(name)).sort(),
+    tenants: candidates.filter((name) => !named.has(name) && isDelegated(name)),
+  });
+}
+
+/** The rules must be equal: an added rule, source or port opens more. */
+function isSamePolicy(live: NetworkPolicy, { metadata = {}, spec }: NetworkPolicy): boolean {
+  const { podSelector, policyTypes, ingress, egress } = { ...live.spec };
+  const { name: _, namespace: __, ...wanted } = metadata;
+  return same({ podSelector, policyTypes, ingress, egress }, spec) && isAsDesired(live, { metadata: wanted });
+}

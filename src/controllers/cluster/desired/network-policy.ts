@@ -1,0 +1,119 @@
+// The ingress NetworkPolicy of a cluster. Policies add up, so it opens only what is needed: users can open more, but cannot close anything. Pure.
+import type { V1LabelSelector, V1NetworkPolicyIngressRule, V1NetworkPolicyPeer } from '@kubernetes/client-node';
+import { feederPort } from '../../../agent/standby/feed-task.ts';
+import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import { labels } from '../../../crd/labels.ts';
+import type { PolicyPeer } from '../../../crd/network-policy.ts';
+import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
+import { networkPolicies, type NetworkPolicy, type Raw } from '../../../kube/objects.ts';
+import { withoutUndefined } from '../../../values/without-undefined.ts';
+import { votePorts } from './feeder.ts';
+import { clusterLabels, networkPolicyName, type ClusterName } from './names.ts';
+import { ownedMetadata } from './user-fields.ts';
+
+/** Selects the replicas of this installation. */
+export interface OperatorPods {
+  readonly namespace: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+export interface PolicyInput {
+  readonly cluster: ClusterName;
+  readonly lists: Pick<NonNullable<EtcdClusterSpec['networkPolicy']>, 'clients' | 'metrics'>;
+  /** Undefined if no selector matches the operator. */
+  readonly operator: OperatorPods | undefined;
+  readonly hasFeeder: boolean;
+  /** Namespaces that a delegation names. */
+  readonly delegated: readonly string[];
+  /** Namespaces that match a wildcard of a delegation, and have an accepted EtcdUser. */
+  readonly tenants: readonly string[];
+}
+
+type Peer = Raw<V1NetworkPolicyPeer>;
+type Selector = Raw<V1LabelSelector>;
+
+/** The client library calls the field `from` by another name. */
+export type IngressRule = Omit<Raw<V1NetworkPolicyIngressRule>, '_from'> & { from?: Peer[] };
+
+export function desiredNetworkPolicy(input: PolicyInput): NetworkPolicy {
+  const { cluster, lists, operator, hasFeeder, delegated, tenants } = input;
+  const [control, votes] = hasFeeder ? [[feederPort], votePorts.map(({ port }) => port)] : [[], []];
+  const ingress = [
+    ...allow([{ podSelector: ownPods(cluster) }], [clientPort, peerPort, ...control, ...votes]),
+    // Without a user in etcd, the operator reads the membership list at the peer port.
+    ...allow(operatorPeers(operator), [clientPort, peerPort, metricsPort, ...control]),
+    ...allow(agentPeers(cluster), [clientPort]),
+    ...allow((lists.clients ?? []).map(asStored), [clientPort]),
+    ...allow((lists.metrics ?? []).map(asStored), [metricsPort]),
+    ...allow(namespacePeers(delegated), [clientPort]),
+    ...allow(namespacePeers(tenants), [clientPort]),
+  ];
+  return {
+    apiVersion: networkPolicies.apiVersion,
+    kind: networkPolicies.kind,
+    metadata: ownedMetadata(cluster, networkPolicyName(cluster.name), clusterLabels(cluster)),
+    spec: { podSelector: ownPods(cluster), policyTypes: ['Ingress'], ingress },
+  };
+}
+
+/** The namespaces in the last rule of a stored policy. If the policy has tenants, these are they. */
+export function lastNamespacesIn({ spec }: NetworkPolicy): readonly string[] {
+  const rules: readonly IngressRule[] = spec?.ingress ?? [];
+  return rules.at(-1)?.from?.[0]?.namespaceSelector?.matchExpressions?.[0]?.values ?? [];
+}
+
+/** No rule without a source: Kubernetes reads an empty `from` as everybody. Single ports, because not each network plugin supports ranges. */
+const allow = (from: Peer[], ports: readonly number[]): IngressRule[] =>
+  from.length === 0 ? [] : [{ from, ports: ports.map((port) => ({ protocol: 'TCP', port })) }];
+
+const managed = { [labels.managedBy]: 'etcd-operator' };
+
+/** Members, the feeder, and the Pods that restore data or check images. All other agents listen only on loopback. */
+const ownPods = ({ name }: ClusterName): Selector => ({ matchLabels: { ...managed, [labels.cluster]: name } });
+
+/** The Pods of EtcdSnapshots and EtcdOperations have no label of their cluster. */
+const agentApps = ['etcd-check', 'etcd-keys', 'etcd-snapshot'];
+
+const agentPeers = ({ name }: ClusterName): Peer[] => [
+  { podSelector: { matchLabels: { ...managed, [labels.records]: name } } },
+  { podSelector: { matchLabels: managed, ...oneOf(labels.name, agentApps) } },
+];
+
+/** The API server sets this label on each namespace, and nobody can change it. */
+const namespaceLabel = 'kubernetes.io/metadata.name';
+
+const operatorPeers = (operator: OperatorPods | undefined): Peer[] =>
+  operator === undefined
+    ? []
+    : [
+        {
+          namespaceSelector: { matchLabels: { [namespaceLabel]: operator.namespace } },
+          podSelector: { matchLabels: operator.labels },
+        },
+      ];
+
+const namespacePeers = (names: readonly string[]): Peer[] =>
+  names.length === 0 ? [] : [{ namespaceSelector: oneOf(namespaceLabel, names) }];
+
+const oneOf = (key: string, values: readonly string[]): Selector => ({
+  matchExpressions: [{ key, operator: 'In', values: [...values] }],
+});
+
+/** The API server drops empty lists and maps. With them, the stored policy would never equal the desired one. */
+const asStored = ({ podSelector, namespaceSelector, ipBlock }: PolicyPeer): Peer =>
+  withoutUndefined<Peer>({
+    podSelector: podSelector && storedSelector(podSelector),
+    namespaceSelector: namespaceSelector && storedSelector(namespaceSelector),
+    ipBlock: ipBlock && { cidr: ipBlock.cidr, ...unlessEmpty('except', ipBlock.except) },
+  });
+
+const storedSelector = ({ matchLabels, matchExpressions }: NonNullable<PolicyPeer['podSelector']>): Selector => ({
+  ...unlessEmpty('matchLabels', matchLabels),
+  ...unlessEmpty(
+    'matchExpressions',
+    matchExpressions?.map(({ key, operator, values }) => ({ key, operator, ...unlessEmpty('values', values) })),
+  ),
+});
+
+const unlessEmpty = (field: string, value: object = {}): object =>
+  Object.keys(value).length === 0 ? {} : { [field]: value };

@@ -1,0 +1,72 @@
+// What the status says when the operator cannot keep the NetworkPolicy as the spec asks. Pure.
+import type { Reason } from '../../../crd/reasons.ts';
+import { withFullStop } from '../../../values/sentence.ts';
+import { clusterName } from '../assess/identity.ts';
+import { isBeforeFirstPod, wantsPolicy } from '../assess/network-policy.ts';
+import { networkPolicyName } from '../desired/names.ts';
+import type { Observed } from '../observed/observed.ts';
+import { kubectl } from './commands.ts';
+
+export const policyNameOf = (o: Observed): string => networkPolicyName(clusterName(o).name);
+
+interface Obstacle {
+  /** Follows a colon. */
+  readonly cause: string;
+  readonly action: string;
+}
+
+/** Why the operator does not write the policy. */
+export function policyObstacle(o: Observed): Obstacle | undefined {
+  const { unreadable, foreign } = { ...o.networkPolicy };
+  if (unreadable !== undefined)
+    return {
+      cause: withFullStop(unreadable),
+      action:
+        'If a permission is missing, upgrade the Helm chart, or run `kubectl apply --server-side -k manifests/rbac`.',
+    };
+  if (foreign === undefined || !wantsPolicy(o)) return undefined;
+  return {
+    cause: `NetworkPolicy ${policyNameOf(o)} does not belong to this cluster.`,
+    action: `If you need that policy, copy it to another name. Then run ${kubectl(o, `delete networkpolicy ${policyNameOf(o)}`)}.`,
+  };
+}
+
+interface Words {
+  readonly reason: Reason;
+  readonly message: string;
+  readonly action: string;
+}
+
+/** Only warnings for a cluster that has members: a stalled plan would hide what the members need. */
+export const policyWarnings = (o: Observed): readonly Words[] =>
+  [notApplied, tenantsNotUpdated, operatorNotAdmitted].flatMap((check) => check(o) ?? []);
+
+function notApplied(o: Observed): Words | undefined {
+  const obstacle = policyObstacle(o);
+  if (obstacle === undefined || isBeforeFirstPod(o)) return undefined;
+  const impact = wantsPolicy(o) ? 'spec.networkPolicy is not applied' : 'The NetworkPolicy is not deleted';
+  return { reason: 'NetworkPolicyNotApplied', message: `${impact}: ${obstacle.cause}`, action: obstacle.action };
+}
+
+/** While the cluster has EtcdUsers, the warning UsersNotUpdated has this refusal. */
+function tenantsNotUpdated(o: Observed): Words | undefined {
+  const refused = o.earlier?.refusedAside?.find(({ target }) => target === policyNameOf(o));
+  if (refused === undefined || o.grants !== undefined) return undefined;
+  return {
+    reason: 'NetworkPolicyNotApplied',
+    message: `The NetworkPolicy still admits former tenants: ${withFullStop(refused.message)}`,
+    action: 'Fix what the message names: a policy or a missing permission. The operator tries again every 30 s.',
+  };
+}
+
+function operatorNotAdmitted(o: Observed): Words | undefined {
+  const { live, operator } = { ...o.networkPolicy };
+  if (!wantsPolicy(o) || live === undefined || operator !== undefined) return undefined;
+  return {
+    reason: 'OperatorNotAdmitted',
+    message:
+      'The NetworkPolicy can lock the operator out: the operator runs outside of the Pod network, or its Pod lacks the label app.kubernetes.io/name.',
+    action:
+      'Run the operator in a Pod with this label. Or admit its address to ports 2379 to 2381 and 2390 in a NetworkPolicy of your own.',
+  };
+}

@@ -1,0 +1,12 @@
+// `status.networkPolicy`. Only this field says later that a policy is left to delete, so other clusters need no read. Pure.
+import { policyNameOf } from '../gates/network-policy.ts';
+import type { Observed } from '../observed/observed.ts';
+import type { Plan } from '../plan.ts';
+
+/** The status has the name before the operator creates the policy, and until a read shows that the policy is gone. */
+export function networkPolicyStatus(o: Observed, plan: Plan): string | undefined {
+  const { live, unreadable } = { ...o.networkPolicy };
+  if (unreadable !== undefined) return o.cluster.status?.networkPolicy;
+  const isCreated = plan.kind === 'act' && plan.steps.some(({ kind }) => kind === 'ApplyNetworkPolicy');
+  return live !== undefined || isCreated ? policyNameOf(o) : undefined;
+}

@@ -1,0 +1,17 @@
+// The NetworkPolicy follows the EtcdUsers that a wildcard delegation has accepted. Beside the plan, so that no tenant changes a condition.
+import { isResting } from '../../assess/grants.ts';
+import { policyDifference, wantsPolicy } from '../../assess/network-policy.ts';
+import { policyNameOf } from '../../gates/network-policy.ts';
+import { act, type Rule } from '../../gates/rule.ts';
+import { applyPolicy } from '../../steps/network-policy.ts';
+
+export const tenantNamespaces: Rule = {
+  name: 'tenant-namespaces',
+  does: 'Admits a namespace that matches a wildcard delegation in the NetworkPolicy, while it has an accepted EtcdUser.',
+  avoids: 'A wildcard opens the client port to namespaces that have no user.',
+  decide(o) {
+    if (!wantsPolicy(o) || policyDifference(o) !== 'Tenants' || isResting(o, policyNameOf(o))) return undefined;
+    const message = `The operator updates the namespaces of tenants in the NetworkPolicy ${policyNameOf(o)}.`;
+    return act('ApplyingNetworkPolicy', message, [applyPolicy(o)]);
+  },
+};
