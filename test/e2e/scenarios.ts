@@ -21,6 +21,7 @@ import { memberStopped } from './member-stopped.ts';
 import { monitoring } from './monitoring.ts';
 import { troubledMoveIn } from './move-in-killed.ts';
 import { moveIn } from './move-in.ts';
+import { networkPolicy } from './network-policy.ts';
 import { nodeCut } from './node-cut.ts';
 import { nodeLost, nodeLostAmidUpgrade } from './node-lost.ts';
 import { onlyMember } from './only-member.ts';
@@ -113,6 +114,7 @@ export const scenarios: readonly Scenario[] = [
   ...troubledVersions,
   restore,
   ...moveIn,
+  networkPolicy,
   ...troubledMoveIn,
   plugin,
   releasedPlugin,

@@ -1,5 +1,5 @@
 // EtcdClusters in a scenario: made, changed, and waited for until they say what is expected of them.
-import type { Condition, EtcdCluster } from '../../../src/crd/etcdcluster.ts';
+import type { Condition, EtcdCluster, EtcdClusterSpec } from '../../../src/crd/etcdcluster.ts';
 import type { Restore } from '../../../src/crd/restore.ts';
 import type { Stored } from './api.ts';
 import { etcdClusters } from './kinds.ts';
@@ -22,6 +22,7 @@ export interface Wish {
   readonly recovery?: { readonly replaceAfter?: string; readonly quorumLoss?: object };
   readonly bootstrap?: { readonly retainedClaims?: 'Adopt' | 'Ignore'; readonly restore?: Restore };
   readonly standby?: { readonly endpoints: object; readonly services?: readonly string[] };
+  readonly networkPolicy?: EtcdClusterSpec['networkPolicy'];
   readonly image?: { readonly repository: string };
   readonly inheritedMetadata?: { readonly labels: Readonly<Record<string, string>> };
   readonly pod?: {

@@ -14,6 +14,7 @@ export {
   claims,
   configMaps,
   leases,
+  networkPolicies,
   nodes,
   pods,
   secrets,

@@ -1,0 +1,160 @@
+// The local cluster enforces no NetworkPolicy. So this scenario records the real connections, and evaluates each against the stored policies.
+import { labels } from '../../src/crd/labels.ts';
+import { recordConnections, type SeenConnection } from '../support/e2e/connections.ts';
+import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
+import { promise } from '../support/e2e/failures.ts';
+import { backedUp } from '../support/e2e/histories.ts';
+import { networkPolicies, pods } from '../support/e2e/kinds.ts';
+import { memberPods } from '../support/e2e/members.ts';
+import type { Scenario, Trial } from '../support/e2e/scenario.ts';
+import { complete, createClaim, take, volume } from '../support/e2e/snapshots.ts';
+import { until } from '../support/e2e/wait.ts';
+import { askForSwitch, copy, readyToSwitch, switched } from '../support/move-in/steps.ts';
+import { admits, isolating } from '../support/network-policies.ts';
+import { applyUser, secretOfUser, secure, sharedWith, tenantNamespace, untilUser } from '../support/tenants/trial.ts';
+
+const app = (name: string) => ({ podSelector: { matchLabels: { [labels.name]: name } } });
+
+export const networkPolicy: Scenario = {
+  name: 'network-policy',
+  level: 'full',
+  lane: 'calm',
+  onlyLocal: true,
+  async run(trial) {
+    const connections = await recordConnections(trial);
+    await backupsAndTenant(trial);
+    await migration(trial);
+    judge(trial, await connections());
+    await repairAndRemoval(trial);
+  },
+};
+
+async function backupsAndTenant(trial: Trial): Promise<void> {
+  const user = { namespace: await tenantNamespace(trial, 'shop'), name: 'app' };
+  await createClaim(trial);
+  await applyCluster(trial, 'etcd', {
+    size: 1,
+    tls: secure,
+    auth: sharedWith(`${trial.namespace}-*`),
+    backup: { destination: volume, history: {} },
+    networkPolicy: { enabled: true },
+  });
+  await backedUp(trial, 'True HistoryOnTime');
+  await take(trial, 'first', { deletionPolicy: 'Retain' });
+  await complete(trial, 'first');
+  await applyUser(trial, user);
+  await untilUser(trial, user);
+  const { endpoints = '' } = await secretOfUser(trial, user);
+  const files = ['--cacert=/login/ca.crt', '--cert=/login/tls.crt', '--key=/login/tls.key'];
+  const put = [`--endpoints=${endpoints}`, ...files, 'put', `/apps/${user.namespace}/a`, 'b'];
+  await runClient(trial, { namespace: user.namespace, name: 'tenant', secret: 'app-etcd' }, put);
+}
+
+/** The source admits the feeder of the copy as a client. The application knows only the old Service. */
+async function migration(trial: Trial): Promise<void> {
+  const { namespace } = trial;
+  const clients = [app('application')];
+  await applyCluster(trial, 'old', {
+    size: 1,
+    networkPolicy: { enabled: true, clients: [...clients, app('etcd-feeder')] },
+  });
+  const endpoint = (await settled(trial, 'old')).status?.endpoint ?? '';
+  const standby = { endpoints: { urls: [endpoint] }, services: ['old-client'] };
+  await applyCluster(trial, copy, { size: 3, standby, networkPolicy: { enabled: true, clients } });
+  await readyToSwitch(trial);
+  await switched(trial, await askForSwitch(trial));
+  for (const name of ['application', 'unlisted'])
+    await runClient(trial, { namespace, name }, [`--endpoints=${endpoint}`, 'put', name, 'b']);
+}
+
+interface Client {
+  readonly namespace: string;
+  readonly name: string;
+  /** Mounted at /login. */
+  readonly secret?: string;
+}
+
+/** Runs etcdctl in a Pod of its own, until it has succeeded. */
+async function runClient(trial: Trial, { namespace, name, secret }: Client, args: readonly string[]): Promise<void> {
+  const [member] = await memberPods(trial, 'etcd');
+  const securityContext = {
+    runAsNonRoot: true,
+    runAsUser: 65532,
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ['ALL'] },
+    seccompProfile: { type: 'RuntimeDefault' },
+  };
+  const container = {
+    name: 'client',
+    image: member?.spec?.containers[0]?.image ?? '',
+    command: ['etcdctl', '--dial-timeout=30s', '--command-timeout=30s', ...args],
+    volumeMounts: [{ name: 'login', mountPath: '/login' }],
+    securityContext,
+  };
+  const volumes = [
+    { name: 'login', ...(secret === undefined ? { emptyDir: {} } : { secret: { secretName: secret } }) },
+  ];
+  await trial.api.create(pods, {
+    metadata: { namespace, name, labels: { [labels.name]: name } },
+    spec: { restartPolicy: 'OnFailure', enableServiceLinks: false, containers: [container], volumes },
+  });
+  await until(`the client ${name} to succeed`, async () => {
+    const { status } = await trial.api.get(pods, { namespace, name });
+    return status?.phase === 'Succeeded' ? { is: true } : { seen: JSON.stringify(status?.containerStatuses) };
+  });
+}
+
+function roleOf(pod: SeenConnection['from']): string {
+  if (typeof pod === 'string') return pod;
+  const { [labels.name]: name = '', [labels.cluster]: cluster } = pod.metadata?.labels ?? {};
+  return cluster === undefined ? name : `${name}(${cluster})`;
+}
+
+const kindOf = ({ from, to, port, isFromNode }: SeenConnection): string =>
+  `${isFromNode ? 'node' : roleOf(from)} > ${roleOf(to)}:${String(port)}`;
+
+/** Without these, the evaluation would prove nothing. */
+const expected = [
+  'node > etcd(etcd):2381',
+  'etcd-operator > etcd(etcd):2379',
+  'etcd-snapshot > etcd(etcd):2379',
+  'etcd-history > etcd(etcd):2379',
+  'tenant > etcd(etcd):2379',
+  'etcd-feeder(store) > etcd(old):2379',
+  'etcd-feeder(store) > etcd(store):2379',
+  'etcd-feeder(store) > etcd(store):2380',
+  'etcd-operator > etcd-feeder(store):2390',
+  'etcd-restore(store) > etcd-feeder(store):2390',
+  'etcd(store) > etcd-feeder(store):2391',
+  'etcd(store) > etcd(store):2380',
+  'application > etcd(store):2379',
+];
+
+function judge(trial: Trial, all: readonly SeenConnection[]): void {
+  const kindsOf = (some: readonly SeenConnection[]) => [...new Set(some.map(kindOf))].sort();
+  const kinds = kindsOf(all);
+  trial.tell(`${String(all.length)} connections: ${kinds.join(', ')}`);
+  const missing = expected.filter((kind) => !kinds.includes(kind));
+  promise(missing.length === 0, `these connections were not seen: ${missing.join(', ')}`);
+  const open = kindsOf(all.filter(({ policies, to }) => isolating(policies, to).length === 0));
+  promise(open.length === 0, `no policy selects the destination of: ${open.join(', ')}`);
+  const denied = kindsOf(all.filter((each) => !each.isFromNode && !admits(each.policies, each)));
+  promise(denied.join() === 'unlisted > etcd(store):2379', `the policies deny: ${denied.join(', ')}`);
+}
+
+async function repairAndRemoval(trial: Trial): Promise<void> {
+  const { api, namespace } = trial;
+  const at = { namespace, name: 'etcd-members' };
+  const rules = async () => JSON.stringify((await api.get(networkPolicies, at)).spec);
+  const before = await rules();
+  const isRepaired = async () => ((await rules()) === before ? { is: true } : { seen: await rules() });
+  await api.patch(networkPolicies, at, { spec: { ingress: [{}] } });
+  await until('the edited policy to be repaired', isRepaired);
+  await api.delete(networkPolicies, at);
+  await until('the deleted policy to be back', isRepaired);
+  await applyCluster(trial, 'etcd', { size: 1, tls: secure, auth: sharedWith(`${namespace}-*`) });
+  await until('the policy to be deleted', async () => {
+    const names = (await api.list(networkPolicies, { namespace })).map(({ metadata }) => metadata.name);
+    return names.includes(at.name) ? { seen: names.join() } : { is: true };
+  });
+}

@@ -1,0 +1,91 @@
+// Records the TCP connections to the Pods of a trial, from the connection tracking of the local nodes. The kernel keeps an entry for at least
+// 10 s after its connection has ended, so short connections are recorded too.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NetworkPolicy, Pod } from '../../../src/kube/objects.ts';
+import { nodes, type ClusterNode } from '../../../tools/cluster/layout.ts';
+import { isInRange } from '../network-policies.ts';
+import { answerOf } from '../tenants/answer.ts';
+import { promise } from './failures.ts';
+import { networkPolicies, pods } from './kinds.ts';
+import type { Trial } from './scenario.ts';
+
+interface Tracked {
+  readonly from: string;
+  readonly fromPort: number;
+  readonly to: string;
+  readonly port: number;
+}
+
+/** By the reply direction of each entry, which has the addresses after the translation of Services. */
+export const trackedIn = (table: string): readonly Tracked[] =>
+  [...table.matchAll(/ tcp .* src=.* src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+)/g)].map(
+    ([, to = '', from = '', port, fromPort]) => ({ from, fromPort: Number(fromPort), to, port: Number(port) }),
+  );
+
+export interface SeenConnection {
+  /** A Pod, or an address that no Pod had. */
+  readonly from: Pod | string;
+  readonly to: Pod;
+  readonly port: number;
+  /** From the node of the Pod, as the probes of the kubelet are. */
+  readonly isFromNode: boolean;
+  /** As stored when the connection was first seen. */
+  readonly policies: readonly NetworkPolicy[];
+}
+
+interface Entry extends Tracked {
+  readonly node: ClusterNode;
+}
+
+const sampleMs = 1_000;
+
+/** Resolves to a function that ends the recording, and returns all connections since the start. */
+export async function recordConnections(trial: Trial): Promise<() => Promise<readonly SeenConnection[]>> {
+  const keyOf = ({ from, fromPort, to, port }: Entry): string => [from, fromPort, to, port].join();
+  const known = new Set((await sample(trial)).map(keyOf));
+  const seen: (Entry & Pick<SeenConnection, 'policies'>)[] = [];
+  const byAddress = new Map<string, Pod>();
+  const ended = new AbortController();
+  const note = async (): Promise<void> => {
+    const fresh = (await sample(trial)).filter((entry) => !known.has(keyOf(entry)));
+    const policies = await trial.api.list(networkPolicies, { namespace: trial.namespace });
+    for (const entry of fresh) known.add(keyOf(entry));
+    seen.push(...fresh.map((entry) => ({ ...entry, policies })));
+  };
+  const repeat = async (work: () => Promise<void>): Promise<void> => {
+    while (!ended.signal.aborted) await work().then(() => sleep(sampleMs));
+  };
+  const notePods = async (): Promise<void> => {
+    for await (const { object } of trial.api.watch(pods, {}, ended.signal))
+      if (object.status?.podIP !== undefined) byAddress.set(object.status.podIP, object);
+  };
+  const running = Promise.allSettled([repeat(note), repeat(notePods)]);
+  trial.atEnd(async () => ended.abort());
+  return async () => {
+    ended.abort();
+    const [sampling] = await running;
+    if (sampling.status === 'rejected') throw sampling.reason;
+    await note();
+    return seen.flatMap(({ node, from, to, port, policies }) => {
+      const pod = byAddress.get(to);
+      if (pod?.metadata?.namespace !== trial.namespace) return [];
+      return [{ from: byAddress.get(from) ?? from, to: pod, port, isFromNode: isOfNode(node, from), policies }];
+    });
+  };
+}
+
+/** The bridge of a node has the first address of its Pod range. */
+const isOfNode = ({ address, podRange }: ClusterNode, from: string): boolean =>
+  from === address || from === podRange.replace(/0\/\d+$/, '1');
+
+/** Each connection as the node of its destination sees it. */
+async function sample({ local }: Trial): Promise<readonly Entry[]> {
+  promise(local !== undefined, 'the nodes are not ours');
+  const ofNode = async (node: ClusterNode): Promise<readonly Entry[]> => {
+    const reading = local.run(['nsenter', `--net=${node.netns}`, 'cat', '/proc/net/nf_conntrack'], { stdio: 'pipe' });
+    const table = await answerOf(reading);
+    promise((await reading.exited) === 0, `cannot read the connections of ${node.name}: ${table}`);
+    return trackedIn(table).flatMap((entry) => (isInRange(node.podRange, entry.to) ? [{ ...entry, node }] : []));
+  };
+  return (await Promise.all(nodes.map(ofNode))).flat();
+}
