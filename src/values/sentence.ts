@@ -1,4 +1,5 @@
 // Parts of sentences for people.
+import { escapeSequence } from './printable.ts';
 
 /** `a, b and c`. */
 export function listed(words: readonly string[]): string {
@@ -21,5 +22,20 @@ export const withFullStop = (words: string): string => `${words.replace(/[\s.]+$
 /** A name that a user has chosen. An unusual one is in quotes, with codes for what a terminal or a reader could take for more than text. */
 export function quoted(name: string): string {
   if (/^[\p{L}\p{N}_.@:/-]+$/u.test(name)) return name;
-  return `"${name.replaceAll(/[\p{C}\p{Zl}\p{Zp}"\\`]/gu, (sign) => `\\u{${(sign.codePointAt(0) ?? 0).toString(16)}}`)}"`;
+  return `"${name.replaceAll(/[\p{C}\p{Zl}\p{Zp}"\\`]/gu, escapeSequence)}"`;
+}
+
+/** At most `length` characters. */
+export const truncated = (text: string, length: number): string =>
+  text.length <= length ? text : cutAt(text, length - 1);
+
+/**
+ * The text before `end`, and an ellipsis. A command between backticks stays whole or is left out: without its last option or the end of a
+ * name, it would do something else.
+ */
+export function cutAt(text: string, end: number): string {
+  const split = [...text.matchAll(/`[^`\n]*`|[\u{10000}-\u{10ffff}]/gu)].find(
+    ({ 0: part, index }) => index < end && end < index + part.length,
+  );
+  return `${text.slice(0, split?.index ?? end)}…`;
 }

@@ -1,0 +1,38 @@
+// Escapes untrusted text for a terminal, so that it cannot move the cursor, reorder characters, or start a line of its own. Pure.
+
+/**
+ * Control, format, private-use and unassigned characters, and the line separators of Unicode. This includes ESC, the C1 controls and the
+ * bidirectional overrides. Tabs stay, and so do the two joiners, which Persian, Indic scripts and emoji need.
+ */
+const unprintable = /(?!\t|\p{Join_Control})[\p{C}\p{Zl}\p{Zp}]/gu;
+
+/** For example `\u{1b}`. */
+export const escapeSequence = (character: string): string => `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`;
+
+/** One line: line breaks are escaped too. */
+export const printable = (text: string): string => text.replaceAll(unprintable, escapeSequence);
+
+/** Keeps the line breaks. */
+export const printableText = (text: string): string => text.split(/\r?\n/).map(printable).join('\n');
+
+/** One line of output for each element, whatever the element contains. */
+export const printableLines = (lines: readonly string[]): string =>
+  lines.map((line) => `${printable(line)}\n`).join('');
+
+/** With an empty line between two paragraphs. Leaves out empty ones. */
+export const printableParagraphs = (paragraphs: readonly (readonly string[])[]): string =>
+  paragraphs
+    .filter((lines) => lines.length > 0)
+    .map(printableLines)
+    .join('\n');
+
+/** A message with several lines, such as a stack trace. The later lines are indented, so that they cannot pass for another message. */
+export const hangingIndent = (message: string): readonly string[] =>
+  message.split('\n').map((line, index) => (index === 0 ? line : `    ${line}`));
+
+/** The same data in JSON's own escape sequences. */
+export const printableJSON = (json: string): string =>
+  json.replaceAll(unprintable, (character) => (character === '\n' ? character : utf16Escapes(character)));
+
+const utf16Escapes = (character: string): string =>
+  character.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);

@@ -1,0 +1,39 @@
+// Text that means something to a shell, YAML, kubectl or a terminal, and a shell that shows what a printed command does.
+import { execFileSync } from 'node:child_process';
+import * as fc from 'fast-check';
+
+const characters = Array.from(
+  `a0 '"\`$(){}[]\\!#~=*?;&|<>-:,%@/.\n\r\t\u0001\u001B\u007F\u0085\u009B\u00A0\u200D\u202E\u2028\u2029\u2066\uFEFF\uFFFF\u{E0041}ä😀`,
+);
+const phrases = ['$(echo x)', '$$', '---', '...', ': ', ' #', '--all', '\u001B[31m', String.raw`\x27`, String.raw`\n`];
+
+/** Without U+0000, which no argument of a program can contain. */
+const text = fc.oneof(
+  { weight: 4, arbitrary: fc.string({ unit: fc.constantFrom(...characters, ...phrases) }) },
+  { weight: 1, arbitrary: fc.string({ unit: 'binary' }).filter((each) => !each.includes('\0')) },
+);
+
+/** The same texts in each run. One process of a shell or of kubectl can read them all. */
+export const untrustedTexts = (count: number): readonly string[] => [
+  ...characters,
+  ...phrases,
+  ...fc.sample(text, { seed: 1, numRuns: count }),
+];
+
+/** What a terminal obeys, apart from line feeds and tabs. */
+export const controlCharacter = /(?![\n\t])[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/u;
+
+/** The commands between backticks. */
+export const commandsIn = (message: string): readonly string[] =>
+  message.split('`').filter((_, index) => index % 2 === 1);
+
+/** Runs the script in bash, where kubectl and etcdctl only print. Each call gives its arguments, and for `-f -` also its input. */
+export function callsOf(script: string): readonly (readonly string[])[] {
+  const print = String.raw`printf '%s\0' "$FUNCNAME" "$@"; if [[ "$*" == *'-f -' ]]; then printf '%s\0' "$(cat)"; fi; printf 'END\0'`;
+  const input = `kubectl() { ${print}; }\netcdctl() { ${print}; }\n${script}\ntrue\n`;
+  const output = execFileSync('bash', ['-c', input], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+  return output
+    .split('END\0')
+    .filter((call) => call !== '')
+    .map((call) => call.replace(/\0$/, '').split('\0'));
+}

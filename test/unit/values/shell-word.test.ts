@@ -1,0 +1,41 @@
+// Real shells read the quoted words.
+import { execFileSync } from 'node:child_process';
+import { expect, test } from '@jest/globals';
+import { shellWord } from '../../../src/values/shell-word.ts';
+import { untrustedTexts } from '../../support/untrusted-text.ts';
+
+const texts = untrustedTexts(2_000);
+const script = `printf '%s\\0' ${texts.map(shellWord).join(' ')}\n`;
+
+const wordsIn = (shell: string, ...options: string[]): readonly string[] =>
+  execFileSync(shell, options, { input: script, encoding: 'utf8' }).split('\0').slice(0, -1);
+
+test('bash reads each text as one word, unchanged', () => {
+  expect(wordsIn('bash')).toEqual(texts);
+});
+
+test('also with the history expansion of an interactive bash', () => {
+  const input = `set -o history -o histexpand\n${script}`;
+  expect(execFileSync('bash', { input, encoding: 'utf8' }).split('\0').slice(0, -1)).toEqual(texts);
+});
+
+test("sh reads each text as one word, at worst with the escapes of $'…' as text", () => {
+  const words = wordsIn('sh');
+  const undecoded = texts.map((text) => shellWord(text).replace(/^\$'(.*)'$/, '$$$1'));
+  expect(words).toHaveLength(texts.length);
+  expect(words.filter((word, index) => word !== texts[index] && word !== undecoded[index])).toEqual([]);
+});
+
+test('a word has no control character, and no backtick that would end a command in a message', () => {
+  expect(texts.map(shellWord).filter((word) => /[\p{C}\p{Zl}\p{Zp}`]/u.test(word))).toEqual([]);
+});
+
+test.each([
+  ['statefulset/etcd-0', 'statefulset/etcd-0'],
+  ['--context=prod', '--context=prod'],
+  ['/shop/a b', "'/shop/a b'"],
+  ['/läden/東京', "'/läden/東京'"],
+  ['', "''"],
+])('%j stays readable', (text, word) => {
+  expect(shellWord(text)).toBe(word);
+});
