@@ -1,5 +1,6 @@
 // Conditions of all our kinds. Pure.
 import type { KubeObject } from '../kube/objects.ts';
+import { truncated } from '../values/sentence.ts';
 import { rfc3339 } from '../values/time.ts';
 import type { Condition } from './status.ts';
 
@@ -15,7 +16,7 @@ export function dated(object: Reported, now: number, type: string, verdict: Verd
   return {
     type,
     ...verdict,
-    message: verdict.message.slice(0, 4096),
+    message: truncated(verdict.message, 4096),
     lastTransitionTime: since,
     ...(generation === undefined ? {} : { observedGeneration: generation }),
   };

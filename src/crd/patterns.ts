@@ -50,7 +50,9 @@ export const longestOperation = 63;
 export const longestSchedule = 42;
 export const sizes = [0, 1, 3, 5, 7, 9] as const;
 
-export const isSecretName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
+/** A DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as an option. */
+export const isObjectName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
+export const isSecretName = isObjectName;
 export const isSecretKey = (key: string): boolean => /^[\w.-]{1,253}$/.test(key);
 
 /** Names with this prefix belong to the operator. */

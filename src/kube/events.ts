@@ -2,6 +2,7 @@
 // Repeated Events become one Event with a count. Too many Events about one object are dropped, Normal ones and Warnings
 // apart: after a long change, its Warning must still get through.
 import { KubeError, Throttled } from '../errors.ts';
+import { cutAt } from '../values/sentence.ts';
 import type { Clock } from './clock.ts';
 import type { Kube } from './kube.ts';
 import { events, type KubeEvent, type KubeObject } from './objects.ts';
@@ -239,5 +240,5 @@ export function shortened(text: string, maxBytes: number): string {
     if (bytes > maxBytes) break;
     kept += character;
   }
-  return `${kept}…`;
+  return cutAt(text, kept.length);
 }

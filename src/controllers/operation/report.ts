@@ -1,6 +1,7 @@
 // The status of an operation, from an observation and its plan. By kstatus an operation is Ready when it is complete. Pure.
 import { dated, type Verdict } from '../../crd/conditions.ts';
 import type { EtcdOperationStatus, OperationResult } from '../../crd/etcdoperation.ts';
+import { truncated } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { ObservedOperation } from './observed.ts';
@@ -15,7 +16,7 @@ function progressStatus({ operation, cluster, now }: ObservedOperation, plan: Op
   const isOver = result !== undefined;
   const isWaiting = plan.kind === 'waiting';
   const { reason } = plan;
-  const message = plan.message.slice(0, 4096);
+  const message = truncated(plan.message, 4096);
   const is = (isSo: boolean, no = reason): Verdict => ({
     status: isSo ? 'True' : 'False',
     reason: isSo ? reason : no,

@@ -1,8 +1,9 @@
 // What the Services, the Pods and the EtcdCluster of a source must be like before a switch, each with what the user does about it. Pure.
 import { etcdClusters, group } from '../../../crd/kinds.ts';
 import { annotations } from '../../../crd/labels.ts';
+import { isObjectName } from '../../../crd/patterns.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
-import { listedShortly } from '../../../values/sentence.ts';
+import { listedShortly, quoted } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
 import { activeOwner, answering, answeringPods } from '../assess/switch.ts';
 import type { Observed } from '../observed/observed.ts';
@@ -103,6 +104,9 @@ export const ownersOf = (o: Observed, pods: readonly OldPod[]): readonly string[
   ...new Set(pods.flatMap((pod) => activeOwner(o, pod) ?? []).map(ownerName)),
 ];
 
+/** Kubernetes accepts any text as the kind and the name of an owner. Other text than this can be an option of kubectl, or a second command. */
+const canExist = (owner: string): boolean => /^[^/]+\/[^/]+$/.test(owner) && owner.split('/').every(isObjectName);
+
 /** A Deployment would create its ReplicaSet again. Their names differ by the hash of the template. */
 function orphanCommand(o: Observed, owners: readonly string[]): string {
   const deployments = owners.flatMap((owner) => /^replicaset(\/.+)-[a-z0-9]+$/.exec(owner)?.[1] ?? []);
@@ -117,14 +121,16 @@ export function ownedPods(o: Observed): readonly Obstacle[] {
   const deletable = answeringPods(o).filter((pod) => pod.hasPVC && !isSourceCluster(pod));
   return ownersOf(o, deletable).map((owner) => ({
     reason: 'OldPodsHaveOwner',
-    message: `${owner} would create the old Pods again.`,
-    action: `Just before the switch, stop Helm, Argo CD, Flux or an operator from creating it again, and run ${orphanCommand(o, [owner])}.`,
+    message: `${quoted(owner)} would create the old Pods again.`,
+    action: canExist(owner)
+      ? `Just before the switch, stop Helm, Argo CD, Flux or an operator from creating it again, and run ${orphanCommand(o, [owner])}.`
+      : 'This owner has an invalid kind or name. Remove it from metadata.ownerReferences of the old Pods.',
   }));
 }
 
 /** What the user runs to stop these Pods for good. */
 export function howToStop(o: Observed, pods: readonly OldPod[]): string {
-  const owners = ownersOf(o, pods);
+  const owners = ownersOf(o, pods).filter(canExist);
   const orphan = owners.length === 0 ? '' : `${orphanCommand(o, owners)}, then `;
   const names = pods.map(({ name }) => name).join(' ');
   return `run ${orphan}${kubectl(o, `delete pod ${names} --grace-period=1`)}`;

@@ -12,6 +12,7 @@ import {
 import type { Restore } from '../../../crd/restore.ts';
 import { durationMs } from '../../../values/duration.ts';
 import { same } from '../../../values/same.ts';
+import { shellWord } from '../../../values/shell-word.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { clusterName } from '../assess/identity.ts';
@@ -110,5 +111,8 @@ function createOperation(o: Observed, spec: Partial<EtcdOperationSpec>): string 
     metadata: { generateName: `${name}-` },
     spec: { clusterName: name, ...spec },
   };
-  return `\`echo '${JSON.stringify(operation)}' | kubectl -n ${namespace} create -f -\``;
+  const json = JSON.stringify(operation);
+  // The `echo` of zsh and dash interprets backslashes.
+  const print = json.includes('\\') ? 'printf %s' : 'echo';
+  return `\`${print} ${shellWord(json)} | kubectl -n ${namespace} create -f -\``;
 }

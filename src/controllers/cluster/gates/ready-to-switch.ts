@@ -3,7 +3,8 @@ import type { FeederState, SourceState } from '../../../agent/standby/feed-task.
 import { fenceRoles } from '../../../etcd/auth.ts';
 import { checksRightsWhileCorruptFrom } from '../../../etcd/versions.ts';
 import { exactBytes } from '../../../values/quantity.ts';
-import { listedShortly, withFullStop } from '../../../values/sentence.ts';
+import { listedShortly, quoted, withFullStop } from '../../../values/sentence.ts';
+import { shellWord } from '../../../values/shell-word.ts';
 import { isUnchecked } from '../assess/comparison.ts';
 import { lostNames } from '../assess/copy-losses.ts';
 import { isLatched, latchedClusterID } from '../assess/identity.ts';
@@ -99,8 +100,8 @@ function alarms(o: Observed, { alarms: raised, fencedFor }: SourceState): readon
     ...when(
       others.length > 0,
       'SourceHasAlarm',
-      `The etcd cluster ${listedShortly(others)} takes over from the source, or has taken over.`,
-      `Follow that cluster instead. Only if it has never accepted a write, run \`etcdctl alarm disarm\` and \`etcdctl role delete ${fenceRoles}${others[0] ?? ''}\` at the source.`,
+      `The etcd cluster ${listedShortly(others.map(quoted))} takes over from the source, or has taken over.`,
+      `Follow that cluster instead. Only if it has never accepted a write, run \`etcdctl alarm disarm\` and \`etcdctl role delete ${shellWord(`${fenceRoles}${others[0] ?? ''}`)}\` at the source.`,
     ),
     ...when(
       raised.includes('Corrupt'),

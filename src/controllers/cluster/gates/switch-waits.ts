@@ -4,6 +4,7 @@ import { annotations, labels, switchFinalizer } from '../../../crd/labels.ts';
 import { fenceRoles } from '../../../etcd/auth.ts';
 import type { SwitchStatus } from '../../../crd/switch.ts';
 import { listedShortly } from '../../../values/sentence.ts';
+import { shellWord } from '../../../values/shell-word.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { awayMembers, isMajorityWithout, lostNames } from '../assess/copy-losses.ts';
 import { latchedClusterID } from '../assess/identity.ts';
@@ -48,7 +49,7 @@ export function waitForTakeBack(o: Observed, { startTime }: SwitchStatus): Held 
 }
 
 export const endFenceCommands = (o: Observed): string =>
-  `\`etcdctl alarm disarm\` and \`etcdctl role delete ${fenceRoles}${latchedClusterID(o) ?? ''}\``;
+  `\`etcdctl alarm disarm\` and \`etcdctl role delete ${shellWord(`${fenceRoles}${latchedClusterID(o) ?? ''}`)}\``;
 
 export function waitForTakeover(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'No cluster accepts writes until the members have taken over.';
@@ -112,7 +113,7 @@ function howToStopRest(o: Observed): string {
   const { namespace, name, isNoted } = o.old.cluster;
   return isNoted
     ? `Stop the old members now: run \`kubectl -n ${namespace} delete pod -l ${labels.cluster}=${name} --grace-period=1\`.`
-    : `First run \`kubectl -n ${namespace} annotate --overwrite ${etcdClusters.plural}.${group}/${name} ${annotations.replacedBy}=${noteForSource(o)}\`.`;
+    : `First run \`kubectl -n ${namespace} annotate --overwrite ${etcdClusters.plural}.${group}/${name} ${annotations.replacedBy}=${shellWord(noteForSource(o))}\`.`;
 }
 
 function stillAnswers({ standby }: Observed, where: string, action: string): Held {

@@ -3,7 +3,7 @@ import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../..
 import { natureOf } from '../../../crd/reasons.ts';
 import { forRefusedUser, withoutUnusable } from '../../../crd/pod-security.ts';
 import type { Told } from '../../../kube/events.ts';
-import { retrying, withFullStop } from '../../../values/sentence.ts';
+import { retrying, truncated, withFullStop } from '../../../values/sentence.ts';
 import { milliseconds, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { stalled, type Held } from '../gates/rule.ts';
@@ -98,7 +98,7 @@ export const longestInSchema = 1024;
 export function short(text: string, length?: number): string;
 export function short(text: string | undefined, length?: number): string | undefined;
 export function short(text: string | undefined, length = longest): string | undefined {
-  return text === undefined || text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+  return text && truncated(text, length);
 }
 
 /** The wait for a replacement already says what the replacement lacks. */

@@ -2,6 +2,7 @@
 import type { Verdict } from '../../../crd/conditions.ts';
 import type { SwitchStatus } from '../../../crd/switch.ts';
 import { lateWrites } from '../../../crd/switching.ts';
+import { printable } from '../../../values/printable.ts';
 import { isCopy } from '../assess/standby.ts';
 import { isSwitchOpen, lateRevision } from '../assess/switch.ts';
 import { serviceObstacles } from '../gates/old-objects.ts';
@@ -29,7 +30,7 @@ export function readyToSwitch(o: Observed, plan: Plan): { ReadyToSwitch?: Verdic
   const missing = obstacles.map(({ message, action }) => `${message} ${action}`.trimEnd());
   const [first] = obstacles;
   const ready = 'The members have the data of the source. An EtcdOperation of type Switch can take over.';
-  const message = [...(first === undefined ? [ready] : missing), ...tasksAfterwards(o)].join('\n');
+  const message = [...(first === undefined ? [ready] : missing), ...tasksAfterwards(o)].map(printable).join('\n');
   return {
     ReadyToSwitch: { status: first === undefined ? 'True' : 'False', reason: first?.reason ?? 'Ready', message },
   };

@@ -1,6 +1,6 @@
 // Whether the operator can rely on the membership list: all voters answer the same list, and the operator created all
 // members in it. Otherwise the list, or the number of voters, is wrong for a decision about quorum.
-import { listed } from '../../../../values/sentence.ts';
+import { listed, quoted } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';
 import { isStray, leaderOf, whyNoLeader } from '../../assess/members.ts';
 import { divergedTimer, seenFor, seenSince, strayTimer } from '../../assess/timers.ts';
@@ -69,7 +69,7 @@ function foreign(o: Observed): Verdict | undefined {
   const remove = `${etcdctl(o, leaderOf(o)?.name ?? 'POD')} member remove ${first.id}`;
   return stalled('ForeignMember', `Another tool added ${listed(others.map(inWords))}.`, {
     next: 'Meanwhile the operator adds, promotes and removes no member.',
-    action: `When you no longer need ${first.name || first.id}, run \`${remove}\`.`,
+    action: `When you no longer need ${quoted(first.name || first.id)}, run \`${remove}\`.`,
     lacks: ['own members'],
   });
 }

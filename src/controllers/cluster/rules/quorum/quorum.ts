@@ -4,6 +4,7 @@ import { etcdSnapshots, group } from '../../../../crd/kinds.ts';
 import { annotations } from '../../../../crd/labels.ts';
 import type { DataLeft } from '../../../../crd/recovery.ts';
 import { quorum as quorumOf } from '../../../../etcd/quorum.ts';
+import { printableJSON } from '../../../../values/printable.ts';
 import { listed, listedShortly } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
 import { mayHavePod, whyDataGone } from '../../assess/data.ts';
@@ -148,7 +149,7 @@ function withoutData(o: Observed, due: number | undefined): string {
   if (restore === undefined || command === undefined)
     return `Look for a snapshot before you delete anything: ${snapshotsOf(o)}.`;
   if (storage.medium === 'Memory')
-    return `To go back to the last snapshot, delete the cluster: ${remove}. Then create it again with \`storage.medium: Disk\` and \`bootstrap.restore: ${JSON.stringify(restore)}\`.`;
+    return `To go back to the last snapshot, delete the cluster: ${remove}. Then create it again with \`storage.medium: Disk\` and \`bootstrap.restore: ${printableJSON(JSON.stringify(restore))}\`.`;
   const isAutomatic = recovery.quorumLoss?.policy === 'Snapshot';
   return `To go back to the last snapshot, run ${command}.${isAutomatic ? automatically(due) : ''}`;
 }
