@@ -779,6 +779,14 @@ test/contract/history-trial.test.ts:
 test/unit/history/trials.test.ts:
   - a trial that compared no hash does not claim one
   - a Pod that was stopped is no verdict on the history
+test/contract/plugin-untrusted-text.test.ts:
+  - text of a StatefulSet adds no object to the manifest of move-in
+  - the holder of a Lease is no option of kubectl
+test/unit/cluster/printed-commands.test.ts:
+  - text of an owner, a role or a restore adds no word to a command in the status
+  - a truncated message has no part of a command
+test/unit/plugin/untrusted-text.test.ts:
+  - no command of the plugin prints a control character or a line that an object has chosen
 test/unit/plugin/moment.test.ts:
   - a time that the clocks show twice is not guessed
   - a time in the future is refused

@@ -1,6 +1,7 @@
 // A dump: one observation of one cluster, for a bug report or a test. A debug page writes it, and `explain` reads it. Pure.
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
+import { printable } from '../values/printable.ts';
 import { isRecord } from '../values/same.ts';
 import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
@@ -27,6 +28,10 @@ export const dumpOf = (observed: Observed): Dump => ({
 /** Why `explain` cannot read a dump, and what to do. The message continues a sentence that begins with the name of the file. */
 export class DumpError extends Error {
   override readonly name = 'DumpError';
+  /** The message can quote the file. */
+  constructor(message: string, options?: ErrorOptions) {
+    super(printable(message), options);
+  }
 }
 
 /** Throws a DumpError. */

@@ -5,6 +5,7 @@ import type { Member } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
 import type { EtcdCluster } from '../crd/etcdcluster.ts';
+import { printableParagraphs } from '../values/printable.ts';
 import { isRecord, same } from '../values/same.ts';
 import { listed } from '../values/sentence.ts';
 import { forecastOfCopy } from './copy.ts';
@@ -27,7 +28,7 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
     ...(follows.length === 0 ? [] : [['What follows', ...indented(follows)]]),
     ['What the operator does first', ...indented(explainPlan(o, explainRules(o).plan))],
   ];
-  return `${sections.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+  return printableParagraphs(sections);
 }
 
 /** The next observation of the operator, if nothing else changes. */

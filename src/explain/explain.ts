@@ -7,7 +7,8 @@ import type { Plan } from '../controllers/cluster/plan.ts';
 import { statusOf } from '../controllers/cluster/report/status.ts';
 import { warningsOf } from '../controllers/cluster/report/warnings.ts';
 import { stepInWords, targetOf, type Step } from '../controllers/cluster/steps/step.ts';
-import type { EtcdClusterStatus } from '../crd/etcdcluster.ts';
+import type { Condition, EtcdClusterStatus } from '../crd/etcdcluster.ts';
+import { printableParagraphs } from '../values/printable.ts';
 import { duration, indented, table } from '../values/table.ts';
 import { rfc3339 } from '../values/time.ts';
 import { operatorVersion } from '../version.ts';
@@ -27,24 +28,24 @@ export function explain({ operator, at, observed: o }: Dump): string {
     section('Feeder', () => explainFeeder(o)),
     section('Other facts', () => otherFacts(o)),
   ];
-  return `${[title(o, operator, at), ...sections.filter((text) => text !== '')].join('\n\n')}\n`;
+  return printableParagraphs([title(o, operator, at), ...sections]);
 }
 
 /** Empty without lines. A fault of the operator in one section must not hide the others. */
-function section(heading: string, made: () => readonly string[]): string {
+function section(heading: string, made: () => readonly string[]): readonly string[] {
   try {
     const lines = made();
-    return lines.length === 0 ? '' : [heading, ...indented(lines)].join('\n');
+    return lines.length === 0 ? [] : [heading, ...indented(lines)];
   } catch (error) {
-    return `${heading}\n  FAULT: ${error instanceof Error ? error.message : String(error)}`;
+    return [heading, `  FAULT: ${error instanceof Error ? error.message : String(error)}`];
   }
 }
 
-function title(o: Observed, operator: string, at: string): string {
+function title(o: Observed, operator: string, at: string): readonly string[] {
   const { namespace, name } = clusterName(o);
   const seen = `${namespace}/${name} at ${at}, observed by operator ${operator}`;
-  if (operator === operatorVersion) return seen;
-  return `${seen}\nExplained by operator ${operatorVersion}: its rules are possibly different.`;
+  if (operator === operatorVersion) return [seen];
+  return [seen, `Explained by operator ${operatorVersion}: its rules are possibly different.`];
 }
 
 const verbs = { act: 'Act', wait: 'Wait', stalled: 'Stalled', settled: 'Settled' } as const satisfies Record<
@@ -78,9 +79,13 @@ const explainStep = (step: Step, index: number): string[] => [
 ];
 
 const conditionsOf = ({ conditions, membersReady, failuresTolerated }: EtcdClusterStatus): string[] => [
-  ...table((conditions ?? []).map(({ type, status, reason, message }) => [type, status, reason ?? '', message ?? ''])),
+  ...table((conditions ?? []).flatMap(conditionRows)),
   `Members ready: ${membersReady ?? '-'}. Failures tolerated: ${String(failuresTolerated ?? 'unknown')}.`,
 ];
+
+/** The message of ReadyToSwitch has a line for each obstacle. */
+const conditionRows = ({ type, status, reason, message }: Condition): string[][] =>
+  message.split('\n').map((line, index) => (index === 0 ? [type, status, reason, line] : ['', '', '', line]));
 
 /** Facts that decisions depend on, and that no other section has. */
 const otherFacts = (o: Observed): string[] => [

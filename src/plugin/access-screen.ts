@@ -3,6 +3,7 @@ import { accessOf, clusterOfUser } from '../crd/access.ts';
 import type { EtcdCluster } from '../crd/etcdcluster.ts';
 import type { EtcdUser } from '../crd/etcduser.ts';
 import { grantsName, type Grant } from '../crd/grants.ts';
+import { printableParagraphs } from '../values/printable.ts';
 import { quoted } from '../values/sentence.ts';
 import { indented, table } from '../values/table.ts';
 import { commandFor, keyOf } from './command.ts';
@@ -34,21 +35,15 @@ export function accessScreen(cluster: EtcdCluster, seen: SeenUsers): string {
     ...(seen.grants ?? []).flatMap((grant) => ofNote(grant, cluster, seen)),
   ];
   const parts = [[headline(cluster)], tableOf(rows), delegationsOf(cluster), unseen(cluster, seen)];
-  return textOf(parts);
+  return printableParagraphs(parts);
 }
 
 /** For a reader who cannot see the cluster. */
 export const ownUsersScreen = (users: readonly EtcdUser[]): string =>
-  textOf([
+  printableParagraphs([
     tableOf(users.map((user) => ({ ...ofUser(user), why: troubleOf(user) ?? delegatedKeysOf(user) }))),
     ['NOT SHOWN', '  The other users of these clusters: you can read no EtcdCluster here.'],
   ]);
-
-const textOf = (parts: readonly (readonly string[])[]): string =>
-  `${parts
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n')}\n`;
 
 function headline(cluster: EtcdCluster): string {
   const { spec, status } = cluster;

@@ -4,7 +4,7 @@ import type { EtcdCluster } from '../crd/etcdcluster.ts';
 import { etcdClusters, etcdUsers, group } from '../crd/kinds.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import { listedShortly } from '../values/sentence.ts';
-import { Complaint, type Kubectl } from './kubectl.ts';
+import { Complaint, nameArgument, type Kubectl } from './kubectl.ts';
 
 export interface Command {
   /** What follows the name of the command. Words in brackets are optional. */
@@ -26,8 +26,10 @@ export interface Call {
   /** What follows the name of the command, without options. */
   readonly words: readonly string[];
   readonly options: ReturnType<typeof parseArgs>['values'];
-  /** Writes to standard output. */
+  /** Writes to standard output, and escapes control characters. Line breaks stay: untrusted text goes through `printableLines` first. */
   readonly say: (text: string) => void;
+  /** The same for standard error. */
+  readonly warn: (text: string) => void;
 }
 
 /** With the group, because other operators also have a kind EtcdCluster. */
@@ -35,7 +37,8 @@ export const clusterKind = `${etcdClusters.plural}.${group}`;
 export const userKind = `${etcdUsers.plural}.${group}`;
 
 /** The cluster that the first word names. */
-export async function clusterOf({ kubectl, words: [name = ''] }: Call): Promise<EtcdCluster> {
+export async function clusterOf({ kubectl, words: [word = ''] }: Call): Promise<EtcdCluster> {
+  const name = nameArgument(word);
   const found = await kubectl.read(['get', clusterKind, name, '--ignore-not-found', '--output=json']);
   if (found !== '') return JSON.parse(found);
   const isUser = (await kubectl.ifAllowed(['get', userKind, '--output=name', '--', name])) !== undefined;

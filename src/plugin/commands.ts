@@ -6,6 +6,7 @@ import { labels, annotations } from '../crd/labels.ts';
 import { readDump } from '../explain/dump.ts';
 import { explainEdit } from '../explain/edit.ts';
 import type { KubeObject } from '../kube/objects.ts';
+import { printableLines } from '../values/printable.ts';
 import { clusterOf, inNamespaceOf, keyOf, clusterKind, commandFor, type Command, type Call } from './command.ts';
 import { check } from './commands/check.ts';
 import { connect } from './commands/connect.ts';
@@ -18,7 +19,7 @@ import { restore } from './commands/restore.ts';
 import { status } from './commands/status.ts';
 import { restart, snapshot } from './commands/tasks.ts';
 import { users } from './commands/users.ts';
-import { Complaint, type Kubectl } from './kubectl.ts';
+import { Complaint, nameArgument, type Kubectl } from './kubectl.ts';
 import { askOperator, operatorsSeen } from './operator.ts';
 import { silence } from './screen.ts';
 
@@ -30,10 +31,18 @@ const ctl: Command = {
   async run(call) {
     const cluster = await clusterOf(call);
     const member = bestMember(cluster, await podsOf(call, cluster));
-    if (!member.healthy) process.stderr.write(`No member is healthy. This runs in ${member.name}: ${member.message}\n`);
+    if (!member.healthy)
+      call.warn(printableLines([`No member is healthy. This runs in ${member.name}: ${member.message}`]));
     // etcdctl asks for passwords only on a terminal.
     const terminal = process.stdin.isTTY && process.stdout.isTTY ? ['--tty'] : [];
-    const exec = ['exec', inNamespaceOf(cluster), '--stdin', ...terminal, member.name, '--container=etcd'];
+    const exec = [
+      'exec',
+      inNamespaceOf(cluster),
+      '--stdin',
+      ...terminal,
+      nameArgument(member.name),
+      '--container=etcd',
+    ];
     return call.kubectl.attach([...exec, '--', 'etcdctl', ...call.words.slice(1)]);
   },
 };
@@ -116,7 +125,7 @@ const resume: Command = {
 };
 
 const annotate = ({ kubectl, words: [name = ''] }: Call, annotation: string): Promise<EtcdCluster> =>
-  kubectl.json(['annotate', '--overwrite', clusterKind, name, annotation]);
+  kubectl.json(['annotate', '--overwrite', clusterKind, nameArgument(name), annotation]);
 
 /** A command that gives work to the operator says if no operator is there to do it. */
 const givesWork = (command: Command): Command => ({

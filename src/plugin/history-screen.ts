@@ -2,6 +2,7 @@
 import type { EtcdCluster } from '../crd/etcdcluster.ts';
 import type { BackupStatus } from '../crd/history.ts';
 import { listedSpans } from '../crd/listed-spans.ts';
+import { printableParagraphs } from '../values/printable.ts';
 import { table } from '../values/table.ts';
 import { milliseconds } from '../values/time.ts';
 import { commandFor, keyOf } from './command.ts';
@@ -18,7 +19,7 @@ export function historyScreen(cluster: EtcdCluster, clock: Clock): string {
     newerVersionsOf(backup, clock),
     backup.from === undefined ? [] : [exampleOf(cluster, milliseconds(backup.from), clock)],
   ];
-  return `${parts.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n')}\n`;
+  return printableParagraphs(parts);
 }
 
 /** A young history does not reach ten minutes back. */

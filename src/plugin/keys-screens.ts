@@ -1,8 +1,10 @@
 // What `restore --prefix` and `history --key` print. The agent has made the names of keys safe for a terminal, and has sent no values. Pure.
 import type { Changes, Outcome, RestoreKeys } from '../crd/keys.ts';
 import { openPrefixWarning } from '../crd/open-prefix.ts';
+import { printableLines } from '../values/printable.ts';
 import { bytes } from '../values/quantity.ts';
 import { quoted } from '../values/sentence.ts';
+import { shellWord } from '../values/shell-word.ts';
 import { indented, table } from '../values/table.ts';
 import { milliseconds } from '../values/time.ts';
 import { local, type Clock } from './moment.ts';
@@ -31,13 +33,11 @@ export function outcomeScreen(outcome: Outcome, asked: Asked, kind: keyof typeof
     ...groupLines('Added since the moment, kept', { count: added, names: [] }),
   ];
   const warnings = kind === 'preview' ? [openPrefixWarning(asked.prefix), warning] : [];
-  return screen([
+  return printableLines([
     ...(lines.length === 0 ? [noKeys(asked)] : lines),
     ...warnings.flatMap((each) => (each === undefined ? [] : `Warning: ${each}`)),
   ]);
 }
-
-const screen = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
 
 function noKeys({ prefix, key = '' }: Asked): string {
   const none = prefix === undefined ? `There is no key ${quoted(key)}` : `No key begins with ${quoted(prefix)}`;
@@ -61,7 +61,9 @@ export function changesScreen(changes: Changes, { key, command }: ChangesOf, clo
   const shown = (time: string): string => local(milliseconds(time), clock);
   const span = `from ${shown(from)} to ${shown(until)}`;
   if (items.length === 0)
-    return screen([`The history has no change of ${quoted(key)} ${span}. --key takes the whole name of a key.`]);
+    return printableLines([
+      `The history has no change of ${quoted(key)} ${span}. --key takes the whole name of a key.`,
+    ]);
   const rows = items.map(({ time, revision, type, size, lease = '' }) => [
     shown(time),
     String(revision),
@@ -69,10 +71,10 @@ export function changesScreen(changes: Changes, { key, command }: ChangesOf, clo
     size === undefined ? '' : bytes(size),
     lease,
   ]);
-  const about = (name: string, revision: number) => `${command(name)} --key=${forShell(key)} --at ${revision - 1}`;
+  const about = (name: string, revision: number) => `${command(name)} --key=${shellWord(key)} --at ${revision - 1}`;
   const [oldest, undone] = [items.at(-1), undoable(items)];
   const overwrite = items[0]?.type === 'Put' ? ' --overwrite' : '';
-  return screen([
+  return printableLines([
     `Changes of ${quoted(key)} ${span}:`,
     ...indented(table([['TIME', 'REVISION', 'CHANGE', 'BYTES', 'LEASE'], ...rows])),
     ...(hasOlder === true && oldest !== undefined ? [`Older changes: ${about('history', oldest.revision)}`] : []),
@@ -83,11 +85,3 @@ export function changesScreen(changes: Changes, { key, command }: ChangesOf, clo
 /** The revision of the newest change before which the key possibly had a value. */
 const undoable = (items: Changes['items']): number =>
   items.find((_, at) => items[at + 1]?.type !== 'Delete')?.revision ?? 0;
-
-/** One word for a shell, without a sign that a terminal would obey. */
-export function forShell(text: string): string {
-  if (/^[\w./:@-]+$/.test(text)) return text;
-  if (!/[\p{C}\p{Zl}\p{Zp}]/u.test(text)) return `'${text.replaceAll("'", String.raw`'\''`)}'`;
-  const codesOf = (sign: string) => [...Buffer.from(sign)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`);
-  return `$'${text.replaceAll(/[\p{C}\p{Zl}\p{Zp}'\\]/gu, (sign) => codesOf(sign).join(''))}'`;
-}

@@ -1,13 +1,30 @@
 // Runs kubectl. So the plugin reaches Kubernetes as the user does: with the same kubeconfig, login and proxy, and with no credentials of its own.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { createInterface } from 'node:readline';
+import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isObjectName } from '../crd/patterns.ts';
+import { printable } from '../values/printable.ts';
+import { quoted } from '../values/sentence.ts';
+import { writeError } from './terminal.ts';
 
 /** Ends the command with a sentence for the user. */
 export class Complaint extends Error {
   override readonly name = 'Complaint';
+  /** `lines`: one line, or several. A line break inside of a line is escaped. */
+  constructor(lines: string | readonly string[], options?: ErrorOptions) {
+    super([lines].flat().map(printable).join('\n'), options);
+  }
+}
+
+/** The name of an object as an argument of kubectl. Throws a Complaint for other text, which kubectl could read as an option or as another kind. */
+export function nameArgument(name: string): string {
+  if (isObjectName(name)) return name;
+  throw new Complaint(
+    `${quoted(name)} is no name of an object. A name has lower case letters, digits, dashes and dots.`,
+  );
 }
 
 /** kubectl has failed, and has already said why. */
@@ -38,14 +55,11 @@ export class Kubectl {
 
   /** The output. Rejects with KubectlFailed. */
   async read(args: readonly string[], { input, quiet, withoutObjects }: ReadOptions = {}): Promise<string> {
-    // A login can ask the user, and says so on standard error.
-    const errors = quiet ? 'ignore' : withoutObjects ? 'pipe' : 'inherit';
-    const child = this.#start(args, [input === undefined ? 'inherit' : 'pipe', 'pipe', errors]);
+    const child = this.#start(args, [input === undefined ? 'inherit' : 'pipe', 'pipe', quiet ? 'ignore' : 'pipe']);
     child.stdin?.end(input);
     const [output, code] = await Promise.all([
       child.stdout === null ? '' : text(child.stdout),
-      exitCode(child),
-      child.stderr && pass(child.stderr),
+      exitCode(child, withoutObjects ? relayWithoutObjects : relay),
     ]);
     if (code !== 0) throw new KubectlFailed(code);
     return output;
@@ -65,10 +79,10 @@ export class Kubectl {
 
   /** Line by line, while kubectl runs. Rejects with KubectlFailed. The end of the loop ends kubectl. */
   async *lines(args: readonly string[]): AsyncGenerator<string> {
-    const child = this.#start(args, ['inherit', 'pipe', 'inherit']);
+    const child = this.#start(args, ['inherit', 'pipe', 'pipe']);
     const ended = exitCode(child);
     try {
-      if (child.stdout !== null) yield* createInterface({ input: child.stdout });
+      if (child.stdout !== null) yield* linesOf(child.stdout);
       const code = await ended;
       if (code !== 0) throw new KubectlFailed(code);
     } finally {
@@ -76,7 +90,7 @@ export class Kubectl {
     }
   }
 
-  /** Gives the terminal to kubectl until it ends. Resolves to its exit code. */
+  /** Gives the terminal to kubectl until it ends, so nothing is escaped. Resolves to its exit code. */
   attach(args: readonly string[]): Promise<number> {
     return exitCode(this.#start(args, ['inherit', 'inherit', 'inherit']));
   }
@@ -86,18 +100,37 @@ export class Kubectl {
   }
 }
 
-const wholeObject = /Invalid value: "\{(?:\\.|[^"\\])*": /;
-
-async function pass(errors: Readable): Promise<void> {
-  for await (const line of createInterface({ input: errors }))
-    process.stderr.write(`${line.replace(wholeObject, '')}\n`);
+/** Only a line feed ends a line. `readline` also splits at U+000D and U+2028, with which one container could forge a log line of another. */
+async function* linesOf(stream: Readable): AsyncGenerator<string> {
+  let rest = '';
+  for await (const chunk of stream.setEncoding('utf8')) {
+    const lines = `${rest}${String(chunk)}`.split(/\r?\n/);
+    rest = lines.pop() ?? '';
+    yield* lines;
+  }
+  if (rest !== '') yield rest;
 }
 
-async function exitCode(child: ChildProcess): Promise<number> {
-  try {
-    const [code]: (number | null)[] = await once(child, 'close');
-    return code ?? 1;
-  } catch (error) {
+/** Errors can quote objects. Does not wait for the end of a line, because a credential plugin can ask the user there. */
+async function relay(errors: Readable): Promise<void> {
+  for await (const chunk of errors.setEncoding('utf8')) writeError(String(chunk));
+}
+
+const wholeObject = /Invalid value: "\{(?:\\.|[^"\\])*": /;
+
+async function relayWithoutObjects(errors: Readable): Promise<void> {
+  for await (const line of linesOf(errors)) writeError(`${line.replace(wholeObject, '')}\n`);
+}
+
+/** A browser that a credential plugin has started keeps standard error open after kubectl has ended. */
+const lastErrorsMs = 1_000;
+
+async function exitCode(child: ChildProcess, relayErrors = relay): Promise<number> {
+  const relayed = child.stderr && relayErrors(child.stderr);
+  const [code]: (number | null)[] = await once(child, 'exit').catch((error: unknown) => {
     throw new Complaint('kubectl does not start. Install kubectl, and put it in the PATH.', { cause: error });
-  }
+  });
+  await Promise.race([relayed, delay(lastErrorsMs, undefined, { ref: false })]);
+  if (child.stderr instanceof Socket) child.stderr.unref();
+  return code ?? 1;
 }

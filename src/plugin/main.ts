@@ -1,24 +1,25 @@
 // The kubectl plugin `kubectl etcdc`.
+import { inspect } from 'node:util';
+import { hangingIndent, printableLines } from '../values/printable.ts';
 import { completions, run } from './run.ts';
 import { Complaint, KubectlFailed } from './kubectl.ts';
-
-const say = (text: string): void => void process.stdout.write(text);
+import { writeError, writeOutput } from './terminal.ts';
 
 // For example `head` reads only the first lines.
 process.stdout.on('error', () => process.exit());
 
 async function main(args: readonly string[]): Promise<number> {
-  if (args[0] !== '__complete') return run(args, say);
-  say((await completions(args.slice(1))).map((line) => `${line}\n`).join(''));
+  if (args[0] !== '__complete') return run(args, writeOutput);
+  writeOutput(printableLines(await completions(args.slice(1))));
   return 0;
 }
 
-/** kubectl has already said why. */
+/** kubectl has already said why it failed. The message of an unexpected error can quote an object, so Node must not print it. */
 function exitCodeOf(error: unknown): number {
   if (error instanceof KubectlFailed) return error.code;
-  if (!(error instanceof Complaint)) throw error;
-  process.stderr.write(`${error.message}\n`);
-  return 2;
+  const isExpected = error instanceof Complaint;
+  writeError(isExpected ? `${error.message}\n` : printableLines(hangingIndent(inspect(error))));
+  return isExpected ? 2 : 1;
 }
 
 main(process.argv.slice(2)).then(

@@ -1,8 +1,10 @@
 // Asks the operator that works in the namespace of a cluster. Its debug pages are only reachable from inside its Pod, so kubectl forwards a port.
+import { isObjectName } from '../crd/patterns.ts';
 import { leases, type Lease } from '../kube/objects.ts';
 import { namespaceLease } from '../kube/namespace-leases.ts';
 import { ownerOf } from '../kube/share-table.ts';
-import { Complaint, KubectlFailed, type Kubectl } from './kubectl.ts';
+import { quoted } from '../values/sentence.ts';
+import { Complaint, KubectlFailed, nameArgument, type Kubectl } from './kubectl.ts';
 import { age } from './words.ts';
 
 /** What the operator says on a debug page about this cluster, `namespace/name`. */
@@ -11,7 +13,8 @@ export async function askOperator(kubectl: Kubectl, page: '/explain' | '/observe
   for await (const line of kubectl.lines(['port-forward', `--namespace=${namespace}`, `pod/${pod}`, `:${debugPort}`])) {
     const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
     if (address === undefined) continue;
-    const answer = await fetch(`http://${address}${page}?cluster=${cluster}`);
+    // Whoever can write the Lease chooses the Pod. A redirect would let that Pod send requests from the user's machine.
+    const answer = await fetch(`http://${address}${page}?cluster=${cluster}`, { redirect: 'manual' });
     const text = await answer.text();
     if (answer.ok) return text;
     throw new Complaint(text.trim());
@@ -25,9 +28,11 @@ const debugPort = '8082';
 export async function replicaOf(kubectl: Kubectl, namespace: string) {
   const installation = await readLease(kubectl, `${namespace}/${namespaceLease}`);
   const holder = holderOf(installation);
+  if (!isLeaseKey(holder)) throw invalidHolder(installation, holder);
   const [home = ''] = holder.split('/');
   const lease = await readLease(kubectl, holder);
   const pod = (ownerOf(lease, namespace) || holderOf(lease)).replace(/-[0-9a-f]{8}$/, '');
+  if (!isObjectName(pod)) throw invalidHolder(lease, pod);
   const silent = Date.now() - renewedAt(lease);
   if (silent <= leaderPatienceMs) return { namespace: home, pod };
   throw new Complaint(
@@ -35,10 +40,25 @@ export async function replicaOf(kubectl: Kubectl, namespace: string) {
   );
 }
 
-/** `name`: with the namespace. */
+/** `namespace/name`. Everybody with `edit` rights in a namespace can write its Lease, so the holder can be any text. */
+const isLeaseKey = (holder: string): boolean => /^[^/]+\/[^/]+$/.test(holder) && holder.split('/').every(isObjectName);
+
+const invalidHolder = ({ metadata }: Lease, holder: string): Complaint =>
+  new Complaint(
+    `The plugin finds no operator: the Lease ${metadata?.namespace ?? ''}/${metadata?.name ?? ''} has the invalid holder ${quoted(holder)}.`,
+  );
+
+/** `key`: `namespace/name`. */
 async function readLease(kubectl: Kubectl, key: string, quiet?: true): Promise<Lease> {
   const [namespace = '', name = ''] = key.split('/');
-  const get = ['get', leases.plural, `--namespace=${namespace}`, name, '--ignore-not-found', '--output=json'];
+  const get = [
+    'get',
+    leases.plural,
+    `--namespace=${namespace}`,
+    nameArgument(name),
+    '--ignore-not-found',
+    '--output=json',
+  ];
   const found = await kubectl.read(get, quiet && { quiet });
   return found === '' ? { metadata: { namespace, name } } : JSON.parse(found);
 }
@@ -79,7 +99,7 @@ export async function operatorsSeen(
     kubectl.json<{ items: readonly Lease[] }>(['get', leases.plural, selector, ...scope], { quiet: true }),
   );
   if (found === undefined) return undefined;
-  const installations = new Set(found.items.flatMap(({ spec }) => spec?.holderIdentity ?? []));
+  const installations = new Set(found.items.flatMap(({ spec }) => spec?.holderIdentity ?? []).filter(isLeaseKey));
   const leaders = new Map(
     await Promise.all(
       [...installations].map(async (key) => [key, await allowed(readLease(kubectl, key, true))] as const),

@@ -5,6 +5,7 @@ import { commands } from './commands.ts';
 import { Complaint, Kubectl } from './kubectl.ts';
 import { table } from '../values/table.ts';
 import { operatorVersion } from '../version.ts';
+import { writeError } from './terminal.ts';
 
 /** kubectl has the same options, and gets them as they are. */
 const ofKubectl: Readonly<Record<string, Option>> = {
@@ -28,18 +29,18 @@ export async function run(args: readonly string[], say: (text: string) => void):
     return 0;
   }
   const [least, most] = command.words;
-  if (words.length < least || words.length > most) throw new Complaint(helpOf(name, command).trimEnd());
+  if (words.length < least || words.length > most) throw new Complaint(helpOf(name, command).trimEnd().split('\n'));
   const place = Object.keys(ofKubectl).flatMap((option) =>
     values[option] === undefined ? [] : [`--${option}=${String(values[option])}`],
   );
-  return (await command.run({ kubectl: new Kubectl(place), words, options: values, say })) ?? 0;
+  return (await command.run({ kubectl: new Kubectl(place), words, options: values, say, warn: writeError })) ?? 0;
 }
 
 /** For a first word that is no command. */
 function answerTo(word: string): string {
   if (word === '--version') return `kubectl-etcdc ${operatorVersion}\n`;
   if (['help', '--help', '-h'].includes(word)) return overview();
-  throw new Complaint(`There is no command ${word}.\n${overview()}`);
+  throw new Complaint([`There is no command ${word}.`, ...overview().split('\n')]);
 }
 
 function parsed(name: string, { usage, options = {} }: Command, args: readonly string[]) {

@@ -2,6 +2,7 @@
 import type { Condition, EtcdCluster, EtcdClusterStatus, MemberStatus } from '../crd/etcdcluster.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import { reasons, isReason } from '../crd/reasons.ts';
+import { printable } from '../values/printable.ts';
 import { indented, table } from '../values/table.ts';
 import { milliseconds } from '../values/time.ts';
 import { commandFor, keyOf } from './command.ts';
@@ -91,9 +92,10 @@ function headline(status: EtcdClusterStatus | undefined, seen: Seen): string {
 }
 
 function notServing(status: EtcdClusterStatus, available: Condition, paint: Paint): string {
-  if (available.status === 'Unknown') return `${paint('yellow', 'UNKNOWN')}: ${available.message}`;
+  const message = printable(available.message);
+  if (available.status === 'Unknown') return `${paint('yellow', 'UNKNOWN')}: ${message}`;
   const asked = copyHeadline(status) ?? onPurpose[available.reason];
-  return asked === undefined ? `${paint('red', 'NO WRITES')}: ${available.message}` : paint('yellow', asked);
+  return asked === undefined ? `${paint('red', 'NO WRITES')}: ${message}` : paint('yellow', asked);
 }
 
 const onPurpose: Readonly<Partial<Record<string, string>>> = {

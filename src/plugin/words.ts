@@ -1,4 +1,5 @@
 // Texts for a terminal. Pure.
+import { printable } from '../values/printable.ts';
 
 const units = [
   [86_400, 'd'],
@@ -14,10 +15,10 @@ export function age(ms: number): string {
   return `${String(Math.floor(seconds / size))}${unit}`;
 }
 
-/** Lines of at most this many characters. A command between backticks stays on one line, so that it can be copied. */
+/** Lines of at most this many characters. A command between backticks stays on one line, so that it can be copied. Control characters are escaped. */
 export function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
-  for (const word of text.match(/(?:`[^`]*`|\S)+/g) ?? []) {
+  for (const word of (text.match(/(?:`[^`]*`|\S)+/g) ?? []).map(printable)) {
     const last = lines.at(-1);
     if (last === undefined || last.length + 1 + word.length > width) lines.push(word);
     else lines[lines.length - 1] = `${last} ${word}`;

@@ -1,5 +1,6 @@
 // Starts a CheckPerformance, shows it while it runs, and ends with its result.
 import type { CheckStatus, Fault } from '../../crd/check.ts';
+import { printableLines } from '../../values/printable.ts';
 import { table } from '../../values/table.ts';
 import { namedOrOnlyCluster, sayIfPaused, type Call, type Command } from '../command.ts';
 import { Complaint } from '../kubectl.ts';
@@ -61,5 +62,5 @@ export function checkScreen({
     ...faults.map(({ type, member }) => `${type} ended ${member}.`),
     ...(disks.length === 0 ? [] : ['', ...table([['MEMBER', 'FSYNC P99', 'COMMIT P99'], ...disks])]),
   ];
-  return `${lines.join('\n')}\n`;
+  return printableLines(lines);
 }

@@ -1,11 +1,12 @@
 // How a person or an application connects: to an EtcdCluster, or as an EtcdUser.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/etcduser.ts';
+import { printableLines } from '../../values/printable.ts';
 import { listed, quoted } from '../../values/sentence.ts';
 import { clusterKind, userKind, type Call, type Command } from '../command.ts';
 import { environmentForm, goForm, nodeForm, shellForm } from '../connect/forms.ts';
 import { wayOfCluster, wayOfUser, type Way } from '../connect/way.ts';
-import { Complaint } from '../kubectl.ts';
+import { Complaint, nameArgument } from '../kubectl.ts';
 
 export const connect: Command = {
   usage: 'NAME',
@@ -25,7 +26,7 @@ export const connect: Command = {
       textOf(call, option) === undefined ? [] : `--${option}=${textOf(call, option) ?? ''}`,
     );
     const lines = forms.find(({ name }) => name === only)?.lines(way, place) ?? everything(way, place);
-    call.say(`${lines.join('\n')}\n`);
+    call.say(printableLines(lines));
   },
 };
 
@@ -78,7 +79,7 @@ async function wayOf(call: Call): Promise<Way> {
 /** A person often has rights for only one of the kinds. So kubectl says why it fails only if neither can be read. */
 async function objectsOf({ kubectl, words: [word = ''] }: Call) {
   const [, kind, name = word] = /^(?:etcd)?(cluster|user)s?(?:\.etcdoperator\.dev)?\/(.+)$/i.exec(word) ?? [];
-  const get = (plural: string) => ['get', plural, '--ignore-not-found', '--output=json', '--', name];
+  const get = (plural: string) => ['get', plural, '--ignore-not-found', '--output=json', '--', nameArgument(name)];
   const plurals = [clusterKind, userKind].filter((plural) => plural.includes(kind?.toLowerCase() ?? ''));
   const answers = await Promise.all(plurals.map((plural) => kubectl.ifAllowed(get(plural))));
   if (answers.every((answer) => answer === undefined)) await kubectl.read(get(plurals.join()));

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdOperation, EtcdOperationStatus } from '../../crd/etcdoperation.ts';
 import { apiVersion, etcdOperations, group } from '../../crd/kinds.ts';
+import { printableLines } from '../../values/printable.ts';
 import { inNamespaceOf, type Call } from '../command.ts';
 import { Complaint } from '../kubectl.ts';
 import type { Task } from './tasks.ts';
@@ -44,7 +45,7 @@ async function endOf({ kubectl, say }: Call, cluster: EtcdCluster, { metadata = 
     const { status } = await kubectl.json<EtcdOperation>(get);
     if (status !== undefined && hasEnded(status)) return status;
     const message = status?.message ?? (polls < 10 ? '' : noOperator);
-    if (message !== told) say(`${message}\n`);
+    if (message !== told) say(printableLines([message]));
     told = message;
   }
 }

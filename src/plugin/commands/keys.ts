@@ -3,6 +3,7 @@
 import { createInterface } from 'node:readline/promises';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { RestoreKeys } from '../../crd/keys.ts';
+import { shellWord } from '../../values/shell-word.ts';
 import { commandFor, keyOf, namedOrOnlyCluster, sayIfPaused, type Call } from '../command.ts';
 import { whyNotCovered } from '../covered.ts';
 import { changesScreen, outcomeScreen, writesIn } from '../keys-screens.ts';
@@ -19,7 +20,8 @@ export async function keyHistory(call: Call, cluster: EtcdCluster, key: string):
   const decryption = neededDecryption(call, cluster);
   const listChanges = { key: notEmpty('key', key), ...until, ...decryption };
   const changes = await answerTo(call, cluster, { type: 'ListChanges', ignoreWindow: false, listChanges }, 'changes');
-  const secret = decryption.decryptionSecret === undefined ? '' : ` --decryption-secret=${decryption.decryptionSecret}`;
+  const secret =
+    decryption.decryptionSecret === undefined ? '' : ` --decryption-secret=${shellWord(decryption.decryptionSecret)}`;
   const command = (name: string): string => `${commandFor(cluster, name)}${secret}`;
   call.say(changesScreen(changes, { key, command }, clock));
 }

@@ -1,6 +1,7 @@
 // The logs of all members and of the recorder as one.
 import { labels } from '../../crd/labels.ts';
 import { plainDuration } from '../../values/duration.ts';
+import { hangingIndent, printableLines } from '../../values/printable.ts';
 import { clusterOf, inNamespaceOf, type Call, type Command } from '../command.ts';
 import { Complaint, KubectlFailed } from '../kubectl.ts';
 import { stateInWords } from '../recorder-log.ts';
@@ -18,7 +19,7 @@ export const logs: Command = {
   async run(call) {
     const cluster = await clusterOf(call);
     const entries: LogEntry[] = [];
-    const show = ({ text }: LogEntry): void => call.say(`${text}\n`);
+    const show = ({ text }: LogEntry): void => call.say(printableLines(hangingIndent(text)));
     const take = call.options['follow'] === true ? show : (entry: LogEntry): void => void entries.push(entry);
     await Promise.all([readMembers(call, cluster, take), readRecorder(call, cluster, take)]);
     for (const entry of entries.sort((a, b) => (a.at < b.at ? -1 : 1))) show(entry);
@@ -96,7 +97,7 @@ interface LogEntry {
 
 /** `line`: from `kubectl logs --prefix --timestamps`. */
 export function logEntry(line: string, leader: string | undefined): LogEntry {
-  const [, pod, at, said = ''] = /^\[pod\/([^/]+)\/[^\]]*\] (\S+) ?(.*)$/.exec(line) ?? [];
+  const [, pod, at, said = ''] = /^\[pod\/([^/]+)\/[^\]]*\] (\S+) ?(.*)$/s.exec(line) ?? [];
   if (pod === undefined || at === undefined) return { at: '', text: line };
   const time = at.replace(/^.*T([\d:]{8}).*$/, '$1');
   return { at, text: `${time} ${pod}${pod === leader ? '*' : ' '} ${stateInWords(said) ?? inWords(said)}` };

@@ -1,9 +1,11 @@
 // From another etcd to a cluster of this operator: the manifest of the copy, and the switch to it.
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { labels } from '../../crd/labels.ts';
+import { isObjectName } from '../../crd/patterns.ts';
 import type { Secret, Service } from '../../kube/objects.ts';
+import { hangingIndent } from '../../values/printable.ts';
 import { clusterOf, commandFor, keyOf, type Command } from '../command.ts';
-import { Complaint, type Kubectl } from '../kubectl.ts';
+import { Complaint, nameArgument, type Kubectl } from '../kubectl.ts';
 import { mountedBy, nameOf, namespaceOf, placeOfVariable, podNames, sourcesOf } from '../move-in/installation.ts';
 import type { Container, Held, Holder, Installation, Policy, StatefulSet } from '../move-in/installation.ts';
 import { commentOn, manifestOf, yamlOf } from '../move-in/manifest.ts';
@@ -17,7 +19,7 @@ export const moveIn: Command = {
   options: {
     name: { type: 'string', does: 'the name of the new cluster. Default: that of the StatefulSet, with -new' },
   },
-  async run({ kubectl, words: [word = ''], options, say }) {
+  async run({ kubectl, words: [word = ''], options, say, warn }) {
     const set = await statefulSet(kubectl, word.replace(/^(sts|statefulsets?(\.apps)?)\//i, ''));
     const container = containerOf(set);
     if (container === undefined) throw new Complaint(`No container of the StatefulSet ${nameOf(set)} looks like etcd.`);
@@ -30,12 +32,19 @@ export const moveIn: Command = {
     const comment = commentOn(manifest, found, name);
     say(`${comment}${yamlOf(manifest)}`);
     // In a file or a pipe, nobody sees it.
-    if (!process.stdout.isTTY) process.stderr.write(comment);
+    if (!process.stdout.isTTY) warn(comment);
   },
 };
 
 async function statefulSet(kubectl: Kubectl, name: string): Promise<StatefulSet> {
-  const found = await kubectl.read(['get', 'statefulsets.apps', '--ignore-not-found', '--output=json', '--', name]);
+  const found = await kubectl.read([
+    'get',
+    'statefulsets.apps',
+    '--ignore-not-found',
+    '--output=json',
+    '--',
+    nameArgument(name),
+  ]);
   if (found !== '') return JSON.parse(found);
   throw new Complaint(
     `There is no StatefulSet ${name} in this namespace. To list all, run \`kubectl get statefulsets -A\`.`,
@@ -79,6 +88,8 @@ async function objectsOf(kubectl: Kubectl, set: StatefulSet, container: Containe
 }
 
 async function heldAt(kubectl: Kubectl, { kind, name }: Holder): Promise<readonly Held[]> {
+  // Kubernetes accepts any text as the name of a mounted Secret.
+  if (!isObjectName(name)) return [];
   const found = await kubectl.ifAllowed(['get', kind.toLowerCase(), '--output=json', '--', name]);
   if (found === undefined) return [];
   const { metadata, data = {} }: Secret = JSON.parse(found);
@@ -108,7 +119,7 @@ export const switchOver: Command = {
   async run(call) {
     const cluster = await clusterOf(call);
     const why = whyNot(cluster);
-    if (why !== undefined) throw new Complaint(`${keyOf(cluster)} ${why}`);
+    if (why !== undefined) throw new Complaint(hangingIndent(`${keyOf(cluster)} ${why}`));
     await operate(call, cluster, { type: 'Switch', ignoreWindow: false, clusterID: cluster.status?.clusterID ?? '' });
     call.say(`The next steps: ${commandFor(cluster, 'status')} -w\n`);
   },

@@ -7,10 +7,11 @@ import { join, resolve } from 'node:path';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { etcdOperations, etcdSnapshots, etcdSnapshotSchedules, group } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
+import { printableJSON, printableText } from '../../values/printable.ts';
 import { operatorVersion } from '../../version.ts';
 import { clusterKind, clusterOf, inNamespaceOf, keyOf, type Call, type Command } from '../command.ts';
 import { historyScreen } from '../history-screen.ts';
-import { Complaint, KubectlFailed, type Kubectl } from '../kubectl.ts';
+import { Complaint, KubectlFailed, nameArgument, type Kubectl } from '../kubectl.ts';
 import { localZone } from '../moment.ts';
 import { askOperator, replicaOf } from '../operator.ts';
 import { screen } from '../screen.ts';
@@ -91,7 +92,7 @@ async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string>
 
 async function operatorLog(kubectl: Kubectl, { metadata }: EtcdCluster): Promise<string> {
   const { namespace, pod } = await replicaOf(kubectl, metadata?.namespace ?? '');
-  return kubectl.read(['logs', `--namespace=${namespace}`, pod, '--tail=5000']);
+  return kubectl.read(['logs', `--namespace=${namespace}`, nameArgument(pod), '--tail=5000']);
 }
 
 /** Resolves to the names of the files that could not be read. kubectl has said why. */
@@ -99,7 +100,7 @@ async function write(parts: Parts, folder: string): Promise<readonly string[]> {
   const missing = await Promise.all(
     Object.entries(parts).map(async ([file, read]) => {
       try {
-        await writeFile(join(folder, file), redacted(await read()));
+        await writeFile(join(folder, file), printableFile(file, redacted(await read())));
         return [];
       } catch (error) {
         if (error instanceof KubectlFailed || error instanceof Complaint) return [file];
@@ -108,6 +109,12 @@ async function write(parts: Parts, folder: string): Promise<readonly string[]> {
     }),
   );
   return missing.flat();
+}
+
+/** People read the files in a terminal. JSON keeps its data, and kubectl has escaped the YAML. */
+function printableFile(file: string, text: string): string {
+  if (file.endsWith('.yaml')) return text;
+  return file.endsWith('.json') ? printableJSON(text) : printableText(text);
 }
 
 async function pack(folder: string, name: string, archive: string): Promise<void> {

@@ -5,7 +5,7 @@ import { etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Restore } from '../../crd/restore.ts';
 import { clusterOf, keyOf, namedOrOnlyCluster, type Call } from '../command.ts';
 import { hasNoHistory, whyNotCovered } from '../covered.ts';
-import { Complaint } from '../kubectl.ts';
+import { Complaint, nameArgument } from '../kubectl.ts';
 import { exactly, localZone, momentIn, momentInWords, refuseUnquoted, type Moment } from '../moment.ts';
 
 export interface Source {
@@ -52,7 +52,7 @@ async function savedIn(call: Call): Promise<{ readonly cluster: EtcdCluster; rea
     const found = await call.kubectl.ifAllowed([
       'get',
       `${etcdSnapshots.plural}.${group}`,
-      snapshotName,
+      nameArgument(snapshotName),
       '--output=json',
     ]);
     if (found === undefined) throw error;

@@ -4,7 +4,7 @@ import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { apiVersion, etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Restore } from '../../crd/restore.ts';
 import { clusterOf, commandFor, inNamespaceOf, type Call, type Command } from '../command.ts';
-import { Complaint } from '../kubectl.ts';
+import { Complaint, nameArgument } from '../kubectl.ts';
 import { sizeBefore } from './hibernate.ts';
 import { restoreKeys } from './keys.ts';
 import { decryptionOf, sourceAt, type Source } from './restore-at.ts';
@@ -62,7 +62,11 @@ async function snapshotSource(call: Call): Promise<Source> {
     throw new Complaint('Name an EtcdSnapshot, or a moment with --at. Run `kubectl etcdc restore --help` to see how.');
   // This mistake shows without Kubernetes.
   newNameIn(call);
-  const { spec } = await call.kubectl.json<EtcdSnapshot>(['get', `${etcdSnapshots.plural}.${group}`, snapshotName]);
+  const { spec } = await call.kubectl.json<EtcdSnapshot>([
+    'get',
+    `${etcdSnapshots.plural}.${group}`,
+    nameArgument(snapshotName),
+  ]);
   const cluster = await clusterOf({ ...call, words: [spec.clusterName] });
   return { cluster, restore: { source: 'Snapshot', snapshotName, ...decryptionOf(call) }, data: snapshotName };
 }

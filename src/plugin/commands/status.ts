@@ -1,11 +1,11 @@
 // Whether clusters work, and what they need.
 import { setTimeout as pause } from 'node:timers/promises';
-import { styleText } from 'node:util';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import { clusterKind, clusterOf, type Call, type Command } from '../command.ts';
 import { Complaint, KubectlFailed } from '../kubectl.ts';
 import { operatorsSeen } from '../operator.ts';
-import { overview, screen, type Paint, type Seen } from '../screen.ts';
+import { overview, screen, type Seen } from '../screen.ts';
+import { clearScreen, paint } from '../terminal.ts';
 
 export const status: Command = {
   usage: '[NAME]',
@@ -17,9 +17,6 @@ export const status: Command = {
   },
   run: (call) => (call.options['watch'] === true ? watch(call) : statusText(call).then(call.say)),
 };
-
-/** `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */
-const paint: Paint = (colour, text) => styleText(colour, text, { stream: process.stdout });
 
 async function statusText(call: Call): Promise<string> {
   const scope = call.options['all-namespaces'] === true ? ['--all-namespaces'] : [];
@@ -45,9 +42,6 @@ async function clustersOf(call: Call, scope: readonly string[]): Promise<readonl
 
 const everyMs = 2_000;
 
-/** Clears the screen, and keeps what was there before. A file gets one text after the other. */
-const clear = process.stdout.isTTY ? '\u{1b}[H\u{1b}[2J' : '\n';
-
 /** Until Ctrl-C. A Kubernetes that does not answer for a moment is no reason to stop. */
 async function watch(call: Call): Promise<never> {
   call.say(await statusText(call));
@@ -57,6 +51,6 @@ async function watch(call: Call): Promise<never> {
       if (error instanceof KubectlFailed) return undefined;
       throw error;
     });
-    if (text !== undefined) call.say(`${clear}${text}`);
+    if (text !== undefined) call.say(`${clearScreen}${text}`);
   }
 }

@@ -1,5 +1,7 @@
 // One way into etcd, in four forms. Pure. The shell and the Pod set the variables of etcdctl, and the programs read only these.
 // So names stand in two forms only, each with its own quotes, and no form has a password or a key.
+import { shellWord } from '../../values/shell-word.ts';
+import { yamlString } from '../yaml.ts';
 import type { InSecret, Value, Way } from './way.ts';
 
 /** By the name of the variable. */
@@ -25,17 +27,6 @@ const filesOf = ({ tls }: Way): Named<InSecret> =>
         .map(([name, key]) => [name, { secret: tls.secret, key }]);
 
 const when = (isNeeded: boolean, ...lines: readonly string[]): readonly string[] => (isNeeded ? lines : []);
-
-/** One word of a shell, whatever it has. Control characters become codes, so that a terminal shows them. */
-export function shellWord(text: string): string {
-  if (/^[\w@:/.,-][\w@:/.,=-]*$/.test(text)) return text;
-  if (!/\p{C}/u.test(text)) return `'${text.replaceAll("'", String.raw`'\''`)}'`;
-  const codes = (sign: string) =>
-    Buffer.from(sign)
-      .toString('hex')
-      .replaceAll(/../g, String.raw`\x$&`);
-  return `$'${text.replaceAll(/[\p{C}'\\!]/gu, codes)}'`;
-}
 
 /** A function with a shell of its own: no password stays in a variable, and no key in a file. `place`: options of kubectl. */
 export function shellForm(way: Way, place: readonly string[]): readonly string[] {
@@ -70,7 +61,7 @@ const mountPath = '/etc/etcd';
 /** A part of the spec of a Pod. */
 export function environmentForm(way: Way): readonly string[] {
   const files = filesOf(way).map(([name, { key }]) => [name, `${mountPath}/${key}`] as const);
-  const secretName = yamlText(way.tls?.secret ?? '');
+  const secretName = yamlString(way.tls?.secret ?? '');
   return [
     'containers:',
     '  - name: app',
@@ -89,14 +80,8 @@ export function environmentForm(way: Way): readonly string[] {
 /** Kubernetes replaces `$(NAME)` in a value, and makes one `$` of two. */
 const sourceOf = (value: Value): string =>
   typeof value === 'string'
-    ? `value: ${yamlText(value.replaceAll('$', () => '$$'))}`
-    : `valueFrom: { secretKeyRef: { name: ${yamlText(value.secret)}, key: ${yamlText(value.key)} } }`;
-
-const yamlText = (text: string): string =>
-  JSON.stringify(text).replaceAll(
-    /[\p{C}\p{Zl}\p{Zp}]/gu,
-    (sign) => `\\U${(sign.codePointAt(0) ?? 0).toString(16).padStart(8, '0')}`,
-  );
+    ? `value: ${yamlString(value.replaceAll('$', () => '$$'))}`
+    : `valueFrom: { secretKeyRef: { name: ${yamlString(value.secret)}, key: ${yamlString(value.key)} } }`;
 
 export const goForm = ({ tls, login }: Way): readonly string[] => [
   'import (',

@@ -2,12 +2,12 @@
 import { clusterOfUser } from '../../crd/access.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/etcduser.ts';
-import { isSecretName } from '../../crd/patterns.ts';
+import { isSecretKey, isSecretName } from '../../crd/patterns.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { listedShortly, quoted } from '../../values/sentence.ts';
 import { commandFor, keyOf } from '../command.ts';
 import { keysOf } from '../keys.ts';
-import { Complaint } from '../kubectl.ts';
+import { Complaint, nameArgument } from '../kubectl.ts';
 
 export interface InSecret {
   readonly secret: string;
@@ -40,14 +40,15 @@ export function wayOfUser(user: EtcdUser): Way {
   if (binding === undefined)
     throw new Complaint([`EtcdUser ${namespace}/${name} has no Secret yet.`, ...troubles].join(' '));
   const cluster = clusterOfUser(user);
-  const at = (key: string): InSecret => ({ secret: binding.name, key });
+  const secret = nameArgument(binding.name);
+  const at = (key: string): InSecret => ({ secret, key });
   const way: Way = {
     title: `EtcdUser ${namespace}/${name} logs in at ${cluster.namespace}/${cluster.name} with a ${login === 'Password' ? 'password' : 'certificate'}.`,
     namespace,
     // Each certificate of the members has this name, whatever the domain of Kubernetes is.
     address: `https://${cluster.name}-client.${cluster.namespace}.svc:2379`,
     endpoints: at('endpoints'),
-    tls: { secret: binding.name, hasCertificate: login !== 'Password' || certificateExpiryTime !== undefined },
+    tls: { secret, hasCertificate: login !== 'Password' || certificateExpiryTime !== undefined },
     notes: trouble === undefined ? keyNotes(user) : [`The EtcdUser is not ready. ${trouble}`],
   };
   if (login !== 'Password') return way;
@@ -64,16 +65,14 @@ const readyOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) =>
 
 /** Of an EtcdUser that is ready. If its spec names no keys, a tenant finds them only in this message. */
 export const delegatedKeysOf = (user: EtcdUser): string | undefined =>
-  user.spec.permissions === undefined ? printable(readyOf(user)?.message ?? '') : undefined;
+  user.spec.permissions === undefined ? (readyOf(user)?.message ?? '') : undefined;
 
 /** Undefined if it is ready. */
 export function troubleOf(user: EtcdUser): string | undefined {
   const ready = readyOf(user);
   if (ready === undefined) return 'The operator has not seen it yet.';
-  return ready.status === 'True' ? undefined : printable(`${ready.reason}: ${ready.message}`);
+  return ready.status === 'True' ? undefined : `${ready.reason}: ${ready.message}`;
 }
-
-const printable = (text: string): string => text.replaceAll(/\p{C}/gu, ' ');
 
 /** `asked`: the name of a user of `auth`. */
 export function wayOfCluster(cluster: EtcdCluster, asked?: string): Way {
@@ -88,7 +87,7 @@ function withUser(cluster: EtcdCluster, open: Way, asked?: string): Way {
   const chosen = asked === undefined ? logins[0] : logins.find(({ name }) => name === asked);
   const others = listedShortly(logins.filter((each) => each !== chosen).map(({ name }) => quoted(name)));
   const offer = others === '' ? [] : [`With --user, you can choose: ${others}.`];
-  if (chosen === undefined) throw new Complaint([...whyNoLogin(cluster, open, asked), ...offer].join('\n'));
+  if (chosen === undefined) throw new Complaint([...whyNoLogin(cluster, open, asked), ...offer]);
   const { name, ...login } = chosen;
   const title = `The user ${quoted(name)} logs in at ${keyOf(cluster)} with a ${login.login === undefined ? 'certificate' : 'password'}.`;
   return { ...open, ...login, title, notes: offer };
@@ -127,7 +126,7 @@ function loginsOf(cluster: EtcdCluster): readonly Login[] {
 
 /** The CRD accepts names and keys that no Secret can have. */
 const withPassword = (name: string, place: User['passwordSecret']): readonly Login[] =>
-  place !== undefined && isSecretName(place.name) && /^[\w.-]+$/.test(place.key)
+  place !== undefined && isSecretName(place.name) && isSecretKey(place.key)
     ? [{ name, login: { user: name, password: { secret: place.name, key: place.key } } }]
     : [];
 

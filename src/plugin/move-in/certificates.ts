@@ -1,5 +1,6 @@
 // TLS in both directions: how the feeder gets into the old members, and how the new members get the trust of the old clients.
 import { X509Certificate } from 'node:crypto';
+import { isObjectName, isSecretKey } from '../../crd/patterns.ts';
 import { listed } from '../../values/sentence.ts';
 import { heldBy, namespaceOf, noteIf, placeOfFile, textAt } from './installation.ts';
 import type { Finding, Held, Installation, Note, Place } from './installation.ts';
@@ -80,6 +81,10 @@ function clientOf(found: Installation, { server, trusted }: OldTLS): Pair | unde
 
 type Files = Readonly<Record<string, Place | undefined>>;
 
+/** A StatefulSet can mount a name and a key that no object can have. Valid ones are plain text for a shell, kubectl and a Go template. */
+const canExist = (place: Place | undefined): place is Place =>
+  place !== undefined && isObjectName(place.name) && isSecretKey(place.key);
+
 /** A Secret that has these files under these keys. If there is none, the user gets the command that makes it. */
 function secretWith(found: Installation, files: Files, name: string): Finding<string> {
   const wanted = Object.entries(files);
@@ -94,7 +99,7 @@ function secretWith(found: Installation, files: Files, name: string): Finding<st
   const kubectl = `kubectl -n ${namespaceOf(found.set)}`;
   const read = ({ kind, name, key }: Place) =>
     `<(${kubectl} get ${kind.toLowerCase()} ${name} -o go-template='{{index .data "${key}"${kind === 'Secret' ? ' | base64decode' : ''}}}')`;
-  const options = wanted.map(([key, place]) => `--from-file=${key}=${place === undefined ? 'FILE' : read(place)}`);
+  const options = wanted.map(([key, place]) => `--from-file=${key}=${canExist(place) ? read(place) : 'FILE'}`);
   const text = `Create the Secret ${name}, in bash or zsh: \`${kubectl} create secret generic ${name} ${options.join(' ')}\``;
   return { spec: name, notes: [{ kind: 'Do', text }] };
 }

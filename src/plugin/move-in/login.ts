@@ -1,4 +1,5 @@
 // Where the password of root is. The manifest names its Secret, and never has the password. Pure.
+import { quoted } from '../../values/sentence.ts';
 import { namespaceOf, noteIf, placeOfFile, type Finding, type Installation, type Place } from './installation.ts';
 import type { Settings } from './settings.ts';
 
@@ -19,7 +20,7 @@ export function passwordOf(found: Installation, settings: Settings, cluster: str
     'The new members give simple tokens instead of JWT. Clients log in again after the switch: the Go client does so by itself.',
   );
   if (place !== undefined) {
-    const text = `Keep the Secret ${place.name} when you uninstall the old members, or give spec.auth.rootPasswordSecret another one first.`;
+    const text = `Keep the Secret ${quoted(place.name)} when you uninstall the old members, or give spec.auth.rootPasswordSecret another one first.`;
     return { spec: { name: place.name, key: place.key }, notes: [{ kind: 'Do', text }, ...tokens] };
   }
   if (given.length > 0) {

@@ -1,9 +1,10 @@
 // The EtcdCluster that takes the place of an installation, as a file with what the user must know. Pure.
-import { stringify } from 'yaml';
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
 import { sizes } from '../../crd/patterns.ts';
+import { quoted } from '../../values/sentence.ts';
 import { Complaint } from '../kubectl.ts';
 import { wrapped } from '../words.ts';
+import { yamlComment, yamlDocument } from '../yaml.ts';
 import { clientTLS, feederSecret, oldTLS } from './certificates.ts';
 import { nameOf, namespaceOf, noteIf, podNames, type Finding, type Installation, type Note } from './installation.ts';
 import { passwordOf } from './login.ts';
@@ -42,7 +43,7 @@ export function manifestOf(found: Installation, settings: Settings, name: string
       ...noteIf(size !== members, 'Differs', `The size is ${String(size)} instead of ${String(members)}.`),
       ...(set.metadata?.ownerReferences ?? []).map(({ kind, name }): Note => ({
         kind: 'Do',
-        text: `The ${kind} ${name} owns the StatefulSet. Stop its operator before the switch: it would undo changes of the Services, and can end the alarm that stops writes.`,
+        text: `The ${quoted(kind)} ${quoted(name)} owns the StatefulSet. Stop its operator before the switch: it would undo changes of the Services, and can end the alarm that stops writes.`,
       })),
     ],
   };
@@ -85,12 +86,7 @@ export function commentOn({ notes }: Manifest, { set }: Installation, name: stri
     '',
     `Apply this file. Then follow the move: kubectl etcdc status ${name} -n ${namespaceOf(set)} -w`,
   ];
-  return all
-    .flatMap((line) => line.split(/[\n\r]/))
-    .map((line) => `${`# ${line}`.trimEnd()}\n`)
-    .join('');
+  return yamlComment(all);
 }
 
-/** Kubernetes reads YAML 1.1, where `on` and `no` need quotes. */
-export const yamlOf = ({ object }: Manifest): string =>
-  stringify(object, { aliasDuplicateObjects: false, version: '1.1' });
+export const yamlOf = ({ object }: Manifest): string => yamlDocument(object);

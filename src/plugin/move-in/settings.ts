@@ -1,5 +1,6 @@
 // The settings with which the old members start, from wherever they stand: flags, a script, variables or a file. Pure.
 import { parseDocument } from 'yaml';
+import { quoted } from '../../values/sentence.ts';
 import {
   heldBy,
   mountedBy,
@@ -47,7 +48,10 @@ export function settingsOf(found: Installation, container: Container): Settings 
   const { flags, notes } = withFile(found, container, given);
   const unread = sourcesOf(container).filter((source) => heldBy(found, source) === undefined);
   const unknown = unread.map(({ kind, name }): Note => {
-    return { kind: 'Unknown', text: `The variables in the ${kind} ${name}: it is missing, or you cannot read it.` };
+    return {
+      kind: 'Unknown',
+      text: `The variables in the ${kind} ${quoted(name)}: it is missing, or you cannot read it.`,
+    };
   });
   return { container, flags, variables, places, notes: [...unknown, ...notes] };
 }

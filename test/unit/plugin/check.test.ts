@@ -28,7 +28,7 @@ class Namespace extends Kubectl {
   }
 
   run(options: Call['options'] = {}) {
-    return check.run({ kubectl: this, words: [], options, say: (text) => (this.said += text) });
+    return check.run({ kubectl: this, words: [], options, warn: () => undefined, say: (text) => (this.said += text) });
   }
 }
 

@@ -39,7 +39,13 @@ class WithShop extends Kubectl {
 
 async function said(name: string, words: readonly string[], shop: Shop = {}): Promise<string> {
   const texts: string[] = [];
-  const call = { kubectl: new WithShop(shop), words, options: {}, say: (text: string) => texts.push(text) };
+  const call = {
+    kubectl: new WithShop(shop),
+    words,
+    options: {},
+    warn: () => undefined,
+    say: (text: string) => texts.push(text),
+  };
   await commands[name]?.run(call);
   return texts.join('');
 }

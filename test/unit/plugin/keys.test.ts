@@ -1,11 +1,10 @@
 // `restore --prefix` and `history --key`: what they ask of the operator, and their screens.
-import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from '@jest/globals';
 import type { EtcdOperationSpec } from '../../../src/crd/etcdoperation.ts';
 import type { Changes } from '../../../src/crd/keys.ts';
 import { history } from '../../../src/plugin/commands/history.ts';
 import { restore } from '../../../src/plugin/commands/restore.ts';
-import { changesScreen, forShell, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
+import { changesScreen, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { changes, noKeys, outcome } from '../../support/outcomes.ts';
 
@@ -36,7 +35,7 @@ class WithOperator extends Kubectl {
   }
 
   run(options: Record<string, string | boolean>, command = restore, words = ['shop']) {
-    return command.run({ kubectl: this, words, options, say: (text) => this.texts.push(text) });
+    return command.run({ kubectl: this, words, options, warn: () => undefined, say: (text) => this.texts.push(text) });
   }
 }
 
@@ -115,11 +114,3 @@ describe('the screen', () => {
     expect(changesScreen(found, of, { now: 0, zone: () => 3_600_000 })).toMatchSnapshot();
   });
 });
-
-test.each(['/shop/a', "it's $HOME `id` *", "a\n\u001b[0m'\\\u202e", '-ü'])(
-  'a shell reads the key %j as it is',
-  (key) => {
-    expect(forShell(key)).not.toMatch(/\p{C}/u);
-    expect(execFileSync('bash', ['-c', `printf %s ${forShell(key)}`], { encoding: 'utf8' })).toBe(key);
-  },
-);

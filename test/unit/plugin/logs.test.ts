@@ -28,7 +28,13 @@ async function shown(backup: object, recorder?: readonly string[]): Promise<read
     }
   })([]);
   const said: string[] = [];
-  await logs.run({ kubectl, words: ['shop'], options: { tail: '100' }, say: (text) => said.push(text.trimEnd()) });
+  await logs.run({
+    kubectl,
+    words: ['shop'],
+    options: { tail: '100' },
+    warn: () => undefined,
+    say: (text) => said.push(text.trimEnd()),
+  });
   return said;
 }
 

@@ -103,7 +103,13 @@ class Namespace extends Kubectl {
   }
 
   async run(command: string, words: readonly string[], options: Call['options'] = {}): Promise<void> {
-    await commands[command]?.run({ kubectl: this, words, options, say: (text) => this.said.push(text) });
+    await commands[command]?.run({
+      kubectl: this,
+      words,
+      options,
+      warn: () => undefined,
+      say: (text) => this.said.push(text),
+    });
   }
 }
 

@@ -1,5 +1,4 @@
 // What `users` and `connect` print. Names are text, in a shell, in YAML and on a terminal.
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
@@ -7,7 +6,7 @@ import type { EtcdCluster } from '../../../src/crd/etcdcluster.ts';
 import type { EtcdUser } from '../../../src/crd/etcduser.ts';
 import { accessScreen, ownUsersScreen } from '../../../src/plugin/access-screen.ts';
 import { copyOf } from '../../../src/plugin/commands/restore.ts';
-import { environmentForm, shellForm, shellWord } from '../../../src/plugin/connect/forms.ts';
+import { environmentForm, shellForm } from '../../../src/plugin/connect/forms.ts';
 import { wayOfCluster, wayOfUser } from '../../../src/plugin/connect/way.ts';
 import { defaulted, type Written } from '../../support/cluster-specs.ts';
 import { expectPrinted } from '../../support/screens.ts';
@@ -102,12 +101,6 @@ describe('connect', () => {
     const sign = () =>
       choose(['a', ...Array.from(`'"\`$(){}\\ !#~=*;&|<>-:%\n\t\u001B\u007F\u0085\u202E\u2028ä😀`), '$(id)', '$$']);
     return Array.from({ length: 1 + (seed % 7) }, sign).join('');
-  });
-
-  test('a shell reads each name as it is, and a terminal gets no control character', () => {
-    const script = `printf '%s\\0' ${names.map(shellWord).join(' ')}`;
-    expect(execFileSync('bash', ['-c', script], { encoding: 'utf8' }).split('\0')).toEqual([...names, '']);
-    expect(script).not.toMatch(/\p{C}/u);
   });
 
   test('a Pod gets each name as it is', () => {

@@ -1,0 +1,23 @@
+// The only place where the plugin writes to standard output and standard error. It escapes all control characters except its own.
+import { randomUUID } from 'node:crypto';
+import { styleText } from 'node:util';
+import { printableText } from '../values/printable.ts';
+import type { Paint } from './screen.ts';
+
+const esc = '\u{1b}';
+
+/** Stands for ESC in the plugin's own escape sequences until they are written. It is random, so that no object can contain it. */
+const ownEsc = randomUUID();
+
+const escaped = (text: string): string => printableText(text).replaceAll(ownEsc, esc);
+
+export const writeOutput = (text: string): void => void process.stdout.write(escaped(text));
+
+export const writeError = (text: string): void => void process.stderr.write(escaped(text));
+
+/** `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */
+export const paint: Paint = (colour, text) =>
+  styleText(colour, printableText(text), { stream: process.stdout }).replaceAll(esc, ownEsc);
+
+/** Clears the screen, and keeps what was there before. A file gets one text after the other. */
+export const clearScreen = process.stdout.isTTY ? `${ownEsc}[H${ownEsc}[2J` : '\n';

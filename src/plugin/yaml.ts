@@ -1,0 +1,41 @@
+// Writes YAML that contains untrusted text. kubectl reads YAML 1.1, where U+0085, U+2028 and U+2029 also end a line. Pure.
+import { Document, Scalar, visit, type Tags } from 'yaml';
+import { printable } from '../values/printable.ts';
+
+/** One comment line for each element, whatever the element contains. */
+export const yamlComment = (lines: readonly string[]): string =>
+  lines.map((line) => `${`# ${printable(line)}`.trimEnd()}\n`).join('');
+
+/** A double-quoted scalar on one line. */
+export const yamlString = (text: string): string => escaped(JSON.stringify(text));
+
+/** Has the same data in YAML 1.1 and 1.2. A string has quotes only if it needs them. YAML limits a key to 1024 characters with its escapes. */
+export function yamlDocument(object: object): string {
+  const document = new Document(object, {
+    aliasDuplicateObjects: false,
+    version: '1.1',
+    compat: 'core',
+    customTags: withoutMerge,
+  });
+  visit(document, {
+    Scalar(_, scalar) {
+      if (typeof scalar.value === 'string' && needsQuotes(scalar.value)) scalar.type = Scalar.QUOTE_DOUBLE;
+    },
+  });
+  return document.toString({ doubleQuotedAsJSON: true }).split('\n').map(escaped).join('\n');
+}
+
+/** The tag for merge keys would write the string `<<` without quotes. */
+const withoutMerge = (tags: Tags): Tags => tags.filter((tag) => typeof tag === 'string' || !tag.tag.endsWith(':merge'));
+
+const special = /[\p{C}\p{Zl}\p{Zp}]/gu;
+
+/** kubectl reads more forms as numbers than either version of YAML, such as `0X1F` and `0o1_7`. */
+const needsQuotes = (text: string): boolean =>
+  text === '<<' ||
+  text.search(special) >= 0 ||
+  /^[-+]?(0[box][\da-f]+|\d*\.?\d*(e[-+]?\d+)?)$/i.test(text.replaceAll('_', ''));
+
+/** Only valid inside of double quotes. */
+const escaped = (text: string): string =>
+  text.replaceAll(special, (character) => `\\U${(character.codePointAt(0) ?? 0).toString(16).padStart(8, '0')}`);

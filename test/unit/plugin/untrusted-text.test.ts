@@ -1,0 +1,132 @@
+// All commands, on objects in which each free text has an option, a shell command, escape sequences and a line of its own.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { dumpOf } from '../../../src/explain/dump.ts';
+import { explain } from '../../../src/explain/explain.ts';
+import type { Call } from '../../../src/plugin/command.ts';
+import { commands } from '../../../src/plugin/commands.ts';
+import { Complaint } from '../../../src/plugin/kubectl.ts';
+import { observed } from '../../support/observed.ts';
+import { hostile, HostileObjects } from '../../support/hostile-objects.ts';
+import { callsOf, commandsIn, controlCharacter } from '../../support/untrusted-text.ts';
+
+const dump = dumpOf({
+  ...observed(),
+  refused: { plan: hostile, message: hostile },
+  taken: [{ object: hostile, owner: hostile }],
+});
+
+/** The debug pages. The cluster `prod/redirect` sends the plugin to another path. */
+const requested: string[] = [];
+const operator = createServer(({ url = '' }, answer) => {
+  requested.push(url);
+  if (url.endsWith('/redirect')) answer.writeHead(302, { location: '/elsewhere' }).end();
+  else answer.end(url.startsWith('/explain') ? explain(dump) : JSON.stringify(dump));
+});
+beforeAll(() => once(operator.listen(0, '127.0.0.1'), 'listening'));
+afterAll(() => void operator.close());
+
+async function run(line: string, options: Call['options'] = {}, more: Partial<HostileObjects['settings']> = {}) {
+  const [name = '', ...words] = line.split(' ');
+  const kubectl = new HostileObjects({ port: Number(Object(operator.address()).port), ...more });
+  const texts: string[] = [];
+  const say = (text: string) => void texts.push(text);
+  try {
+    await commands[name]?.run({ kubectl, words, options, say, warn: say });
+  } catch (error) {
+    if (!(error instanceof Complaint)) throw error;
+    texts.push(error.message);
+  }
+  return { output: texts.join(''), args: kubectl.calls.flat() };
+}
+
+/** These show text of the objects. */
+const showing: readonly (readonly [string, Call['options']])[] = [
+  ['status shop', {}],
+  ['status', { 'all-namespaces': true }],
+  ['connect cluster/shop', {}],
+  ['connect user/api', {}],
+  ['users shop', {}],
+  ['logs shop', { tail: '100' }],
+  ['explain shop', {}],
+  ['plan shop.yaml', {}],
+  ['check shop', {}],
+  ['history shop', {}],
+  ['history shop', { key: '/a', 'decryption-secret': hostile }],
+  ['restore shop', { prefix: '/a/', at: '60', yes: true }],
+  ['restore shop copy', { at: '2026-01-01 00:30 UTC' }],
+  ['restore monday copy', {}],
+  ['move-in etcd', {}],
+  ['switch shop', {}],
+];
+const others = [
+  'ctl shop get',
+  'restart shop',
+  'pause shop',
+  'resume shop',
+  'hibernate shop',
+  'wake shop',
+  'snapshot shop',
+];
+
+test('each command is tried here, or as a process in plugin-untrusted-text.test.ts', () => {
+  const tried = [...showing.map(([line]) => line), ...others, 'report'].map((line) => line.split(' ')[0]);
+  expect(new Set(tried)).toEqual(new Set(Object.keys(commands)));
+});
+
+test.each(showing)('%s shows the text, without a control character or a forged line: %j', async (line, options) => {
+  const { output, args } = await run(line, options);
+  expect(output).toContain('FORGED');
+  expect(output).not.toMatch(controlCharacter);
+  expect(output).not.toMatch(/^(# )?FORGED/m);
+  expect(args.filter((arg) => arg.includes('FORGED'))).toEqual([]);
+});
+
+test.each(others)('%s passes on nothing of it', async (line) => {
+  const { output, args } = await run(line);
+  expect([output, ...args].filter((text) => text.includes('FORGED'))).toEqual([]);
+});
+
+test.each(Object.keys(commands).filter((name) => name !== 'plan'))(
+  '%s refuses a name that is an option',
+  async (name) => {
+    const { output, args } = await run(name === 'restore' ? 'restore --all copy' : `${name} --all`);
+    expect({ output, args: args.filter((arg) => arg === '--all') }).toEqual({
+      output: expect.stringContaining('--all is no name'),
+      args: [],
+    });
+  },
+);
+
+describe('the holder of a Lease', () => {
+  test.each(['x/--help', '--help/x', 'x/a/b', 'x/', hostile])('%j is no argument of kubectl', async (holder) => {
+    const [status, explained] = [await run('status shop', {}, { holder }), await run('explain shop', {}, { holder })];
+    expect(status.output).toContain('prod/shop');
+    expect(explained.output).toContain('has the invalid holder');
+    expect([...status.args, ...explained.args].filter((arg) => /--help|FORGED|=x$/.test(arg))).toEqual([]);
+  });
+
+  test('names no Pod that is an option', async () => {
+    const { output, args } = await run('explain shop', {}, { replica: '--help-0123abcd' });
+    expect(output).toContain('has the invalid holder');
+    expect(args).not.toContain('port-forward');
+  });
+
+  test('cannot redirect the plugin with its Pod', async () => {
+    await run('explain redirect');
+    expect(requested.slice(-1)).toEqual(['/explain?cluster=prod/redirect']);
+  });
+});
+
+test('the commands of move-in have no name and no key that the StatefulSet has made up', async () => {
+  const printed = commandsIn((await run('move-in etcd')).output).filter((command) => command.includes('create secret'));
+  expect(printed).not.toEqual([]);
+  expect(printed.filter((command) => command.includes('FORGED'))).toEqual([]);
+});
+
+test('the command that history prints has the key and the Secret as they are', async () => {
+  const { output } = await run('history shop', { key: hostile, 'decryption-secret': hostile });
+  const [call] = callsOf(/kubectl etcdc restore [^]*/.exec(output)?.[0] ?? '');
+  expect(call).toEqual(expect.arrayContaining([`--key=${hostile}`, `--decryption-secret=${hostile}`]));
+});
