@@ -1,6 +1,6 @@
 // A Kubernetes for the plugin, in which each free text is hostile. Only what the API server validates is ordinary: names of objects, times, enums.
 import { apiVersion } from '../../src/crd/kinds.ts';
-import { Kubectl } from '../../src/plugin/kubectl.ts';
+import { Complaint, Kubectl } from '../../src/plugin/kubectl.ts';
 import { defaulted } from './cluster-specs.ts';
 import { installation } from './move-in/installations.ts';
 import { changes, outcome } from './outcomes.ts';
@@ -111,6 +111,8 @@ export class HostileObjects extends Kubectl {
 
   override async read(args: readonly string[]): Promise<string> {
     this.calls.push(args);
+    // Ends a command that has passed on this name. Otherwise `report` would write its archive into the working directory.
+    if (args.includes('--all')) throw new Complaint('kubectl has read a name as an option.');
     if (args.includes('pods')) return 'pod/shop-a\n';
     return JSON.stringify(args.includes('leases') ? this.#lease(args) : this.#object(args));
   }
