@@ -1,5 +1,6 @@
 // Which NetworkPolicy a cluster needs, and how the stored one differs. Pure.
 import { delegatedPrefixes } from '../../../crd/access.ts';
+import { patterns } from '../../../crd/patterns.ts';
 import type { NetworkPolicy } from '../../../kube/objects.ts';
 import { same } from '../../../values/same.ts';
 import { desiredNetworkPolicy, lastNamespacesIn } from '../desired/network-policy.ts';
@@ -40,9 +41,13 @@ function policyWith(o: Observed, candidates: readonly string[]): NetworkPolicy {
     operator: o.networkPolicy?.operator,
     hasFeeder: spec.standby !== undefined || (o.standby?.pods ?? []).length > 0,
     delegated: [...named].filter((name) => !name.endsWith('*') && isDelegated(name)).sort(),
-    tenants: candidates.filter((name) => !named.has(name) && isDelegated(name)),
+    tenants: candidates.filter((name) => isNamespaceName(name) && !named.has(name) && isDelegated(name)),
   });
 }
+
+/** A role in etcd or an edited note can name any text as its namespace. Kubernetes would then refuse each write of the policy. */
+const isNamespaceName = (name: string): boolean =>
+  name.length <= 63 && new RegExp(`^${patterns.namespace}$`).test(name);
 
 /** The rules must be equal: an added rule, source or port opens more. */
 function isSamePolicy(live: NetworkPolicy, { metadata = {}, spec }: NetworkPolicy): boolean {

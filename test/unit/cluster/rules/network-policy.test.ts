@@ -23,11 +23,15 @@ const stored: Modifier = (o) => {
   return found({ live: { ...policy, metadata: { ...policy.metadata, uid: 'policy' } } })(o);
 };
 
-const withTenant: Modifier = (o) => {
-  const grant = { uid: 'u', namespace: 'team-a', name: 'app', user: 'app', login: 'Certificate' } as const;
-  const notes = { clusterID: 'c1', grants: [grant], uid: 'notes', owners: [] };
-  return { ...o, grants: { users: [], listed: [], found: {}, ending: [], notes } };
-};
+const tenantIn =
+  (namespace: string): Modifier =>
+  (o) => {
+    const grant = { uid: 'u', namespace, name: 'app', user: 'app', login: 'Certificate' } as const;
+    const notes = { clusterID: 'c1', grants: [grant], uid: 'notes', owners: [] };
+    return { ...o, grants: { users: [], listed: [], found: {}, ending: [], notes } };
+  };
+
+const withTenant = tenantIn('team-a');
 
 const fencing: Modifier = (o) => ({ ...o, standby: { phase: 'Fencing', pods: [] } });
 
@@ -72,5 +76,9 @@ describe('tenant-namespaces', () =>
   table(tenantNamespaces, {
     'a new tenant is admitted': { given: observed(enabled, stored, withTenant), says: applies },
     'an admitted tenant stays': { given: observed(enabled, withTenant, stored) },
+    'a tenant with an invalid namespace is left out': { given: observed(enabled, stored, tenantIn('team-a b')) },
+    'a tenant with too long a namespace is left out': {
+      given: observed(enabled, stored, tenantIn('team-'.padEnd(64, 'a'))),
+    },
     'any other change is left to the plan': { given: observed(enabled, stored, withTenant, withClient) },
   }));
