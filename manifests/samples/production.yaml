@@ -33,6 +33,17 @@ spec:
     # Labels for cost reports or backups. A change restarts no member.
     # claimLabels:
     #   team: shop
+  # Only the operator, its Pods and the sources below reach the members. docs/network-policy.md has the ports.
+  networkPolicy:
+    enabled: true
+    clients:
+      # All Pods of this namespace. Better: only the labels of your applications.
+      - podSelector: {}
+    metrics:
+      # The namespace of your Prometheus.
+      - namespaceSelector:
+          matchLabels:
+            kubernetes.io/metadata.name: monitoring
   resources:
     requests:
       cpu: '1'
