@@ -1,5 +1,5 @@
 // Text that means something to a shell, YAML, kubectl or a terminal, and a shell that shows what a printed command does.
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import * as fc from 'fast-check';
 
 const characters = Array.from(
@@ -27,12 +27,15 @@ export const controlCharacter = /(?![\n\t])[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/
 export const commandsIn = (message: string): readonly string[] =>
   message.split('`').filter((_, index) => index % 2 === 1);
 
+/** The first line of a script for bash. If the quoting is broken, random text then starts no program and writes no file. */
+export const restrictBash = 'PATH=/nonexistent; set -r';
+
 /** Runs the script in bash, where kubectl and etcdctl only print. Each call gives its arguments, and for `-f -` also its input. */
 export function callsOf(script: string): readonly (readonly string[])[] {
-  const print = String.raw`printf '%s\0' "$FUNCNAME" "$@"; if [[ "$*" == *'-f -' ]]; then printf '%s\0' "$(cat)"; fi; printf 'END\0'`;
-  const input = `kubectl() { ${print}; }\netcdctl() { ${print}; }\n${script}\ntrue\n`;
-  const output = execFileSync('bash', ['-c', input], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
-  return output
+  const print = String.raw`printf '%s\0' "$FUNCNAME" "$@"; if [[ "$*" == *'-f -' ]]; then printf '%s\0' "$(</dev/stdin)"; fi; printf 'END\0'`;
+  const input = `${restrictBash}\nkubectl() { ${print}; }\netcdctl() { ${print}; }\n${script}\n`;
+  const { stdout } = spawnSync('bash', ['-c', input], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+  return stdout
     .split('END\0')
     .filter((call) => call !== '')
     .map((call) => call.replace(/\0$/, '').split('\0'));

@@ -2,24 +2,27 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { shellWord } from '../../../src/values/shell-word.ts';
-import { untrustedTexts } from '../../support/untrusted-text.ts';
+import { restrictBash, untrustedTexts } from '../../support/untrusted-text.ts';
 
 const texts = untrustedTexts(2_000);
 const script = `printf '%s\\0' ${texts.map(shellWord).join(' ')}\n`;
 
-const wordsIn = (shell: string, ...options: string[]): readonly string[] =>
-  execFileSync(shell, options, { input: script, encoding: 'utf8' }).split('\0').slice(0, -1);
+const wordsIn = (shell: string, ...setup: string[]): readonly string[] =>
+  execFileSync(shell, { input: [...setup, script].join('\n'), encoding: 'utf8' })
+    .split('\0')
+    .slice(0, -1);
 
 test('bash reads each text as one word, unchanged', () => {
-  expect(wordsIn('bash')).toEqual(texts);
+  expect(wordsIn('bash', restrictBash)).toEqual(texts);
 });
 
 test('also with the history expansion of an interactive bash', () => {
-  const input = `set -o history -o histexpand\n${script}`;
-  expect(execFileSync('bash', { input, encoding: 'utf8' }).split('\0').slice(0, -1)).toEqual(texts);
+  expect(wordsIn('bash', 'unset HISTFILE', restrictBash, 'set -o history -o histexpand')).toEqual(texts);
 });
 
 test("sh reads each text as one word, at worst with the escapes of $'…' as text", () => {
+  // sh has no restricted mode, so it gets only a script that bash has read as words.
+  expect(wordsIn('bash', restrictBash)).toEqual(texts);
   const words = wordsIn('sh');
   const undecoded = texts.map((text) => shellWord(text).replace(/^\$'(.*)'$/, '$$$1'));
   expect(words).toHaveLength(texts.length);
