@@ -939,3 +939,15 @@ test/unit/kube/limits.test.ts:
   - one namespace does not take the workers of the others
 test/unit/cluster/limits.test.ts:
   - a cluster that the operator has worked on is never refused for the limit of its namespace
+test/unit/crd/destination-policy.test.ts:
+  - a restricted restore names nothing outside of the prefix
+test/unit/snapshot/restricted.test.ts:
+  - no agent takes a snapshot of a restricted cluster to another destination, or for other recipients
+  - the annotation of an EtcdSnapshot leads no agent to a forbidden store
+  - a missing or deleted cluster does not lift a restriction
+  - an edited destination leads no deletion and no restore to a forbidden store
+  - an edited clusterName leads no agent of a restricted cluster to a forbidden store
+  - a restriction keeps no stored snapshot from its restore or its deletion
+  - a restricted cluster chooses no snapshot of another cluster in a foreign store by itself
+test/unit/operation/loop-restricted.test.ts:
+  - no restore in place reads from a store that the cluster forbids

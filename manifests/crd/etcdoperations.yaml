@@ -970,7 +970,7 @@ spec:
                 conditions:
                   type: array
                   maxItems: 16
-                  description: Ready, Reconciling, Stalled, Complete.
+                  description: Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

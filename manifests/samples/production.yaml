@@ -20,6 +20,16 @@ spec:
       mode: Require
     client:
       mode: Require
+  backup:
+    # Snapshots, schedules and restores can use only the destination below. Otherwise their authors choose any server and any Secret.
+    restrictDestination: true
+    # The cluster has no snapshots until you set this. docs/snapshots.md shows the other stores, and encryption.
+    # destination:
+    #   type: S3
+    #   prefix: production
+    #   s3:
+    #     bucket: etcd-backups
+    #     credentialsSecret: backup-keys
   storage:
     # The volume holds the log and two copies of the database. You can raise the size later. Volumes never shrink.
     size: 20Gi

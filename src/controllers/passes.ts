@@ -7,6 +7,7 @@ import type { Kube, Name } from '../kube/kube.ts';
 import type { Kind, KubeObject } from '../kube/objects.ts';
 import type { Change } from '../kube/watcher.ts';
 import { same } from '../values/same.ts';
+import { endpointEvent } from './foreign-endpoint.ts';
 import {
   keyOf,
   scopesOf,
@@ -171,7 +172,7 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
   if (same(status, object.status)) return o;
   const written = await writeStatus(ports, kind, object, status);
   const news = headline(status) === headline(object.status) ? undefined : event(plan, status);
-  if (news !== undefined) ports.onNews(object, news);
+  for (const told of [news, endpointEvent(object.status, status)]) if (told !== undefined) ports.onNews(object, told);
   return { ...o, [subject]: written };
 }
 

@@ -7,7 +7,7 @@ import { history } from './history.ts';
 import { messages } from './messages.ts';
 import { annotations, labels } from './metadata.ts';
 import { patterns } from './patterns.ts';
-import { list, memoryHasUnit, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
+import { flag, list, memoryHasUnit, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
 
 /** Each recipient can open the snapshots alone. */
 export const encryption = object('Who can open the snapshots.', {
@@ -78,10 +78,15 @@ const agent = object('The Pods that save, restore and delete snapshots, and the 
 });
 
 export const backup = object(
-  'What the snapshots of this cluster share. An EtcdSnapshot can choose otherwise.',
+  'What the snapshots of this cluster share. An EtcdSnapshot can choose otherwise, unless restrictDestination is true.',
   {
     destination: Type.Optional(destination),
     encryption: Type.Optional(encryption),
+    restrictDestination: Type.Optional(
+      flag(
+        'True: EtcdSnapshots, EtcdSnapshotSchedules and EtcdOperations of this cluster can use only this destination, with its Secrets, and these recipients. Snapshots that are already stored can still be restored and deleted. Default: false.',
+      ),
+    ),
     agent: Type.Optional(agent),
     history: Type.Optional(history),
   },

@@ -155,7 +155,9 @@ const status = object(
     message: Type.Optional(text('The progress, and what the task waits for.', { maxLength: 4096 })),
     ...keysStatus,
     check: Type.Optional(checkStatus),
-    conditions: Type.Optional(list('Ready, Reconciling, Stalled, Complete.', condition, 16, ['type'])),
+    conditions: Type.Optional(
+      list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', condition, 16, ['type']),
+    ),
   },
   {
     default: { observedGeneration: -1 },

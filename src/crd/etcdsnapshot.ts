@@ -101,7 +101,9 @@ const status = object(
       ),
     ),
     verified: Type.Optional(word<'None' | 'Checksum' | 'Restore'>('How the snapshot was verified, as in spec.verify.')),
-    conditions: Type.Optional(list('Ready, Reconciling, Stalled, Complete.', condition, 16, ['type'])),
+    conditions: Type.Optional(
+      list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', condition, 16, ['type']),
+    ),
   },
   {
     default: { observedGeneration: -1 },

@@ -96,7 +96,9 @@ const status = object(
     lastSnapshot: Type.Optional(text('Name of the newest good EtcdSnapshot of the cluster.', { maxLength: 63 })),
     nextScheduleTime: Type.Optional(time('When the next snapshot is due.')),
     active: Type.Optional(list('EtcdSnapshots that are not complete yet.', text('The name.', { maxLength: 63 }), 32)),
-    conditions: Type.Optional(list('Ready, Reconciling, Stalled.', condition, 16, ['type'])),
+    conditions: Type.Optional(
+      list('Ready, Reconciling, Stalled. ForeignEndpoint only as a warning.', condition, 16, ['type']),
+    ),
   },
   { default: { observedGeneration: -1 } },
 );

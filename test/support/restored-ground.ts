@@ -12,6 +12,7 @@ export async function addSnapshot(
   { others }: Ground,
   name = 'nightly',
   labels: Record<string, string> = {},
+  clusterName = 'shop',
 ): Promise<void> {
   const { destination, manifest = '' } = found.location;
   const status: EtcdSnapshot['status'] = {
@@ -21,7 +22,7 @@ export async function addSnapshot(
   };
   const reported = { metadata: {}, status };
   const metadata = { namespace: at.namespace, name, labels };
-  await others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
+  await others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ clusterName }) });
   await others.patch(etcdSnapshots, metadata, reported, 'status');
 }
 

@@ -52,6 +52,7 @@ const zones: Readonly<Record<string, Zone>> = {
       'src/agent/standby/ask-feeder.ts',
       'src/controllers/open-operations.ts',
       'src/controllers/cluster-users.ts',
+      'src/controllers/restrictions.ts',
     ],
   },
   [`${cluster}/steps`]: { imports: [...records, `${cluster}/assess`], pure: true },

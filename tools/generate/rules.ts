@@ -118,7 +118,7 @@ const chapters: readonly (readonly [Nature, string, string])[] = [
   [
     'warning',
     'Warnings',
-    'The cluster works, and can be `Ready`. `status.plan.also` has the warning while its cause lasts.',
+    'The cluster works, and can be `Ready`. `status.plan.also` has the warning while its cause lasts. `ForeignEndpoint` is a condition of a snapshot, a schedule or an operation instead.',
   ],
   ['waiting', 'The operator waits', 'The wait usually ends by itself.'],
   ['purpose', 'The spec asks for it', 'Nothing is wrong.'],

@@ -1094,7 +1094,7 @@ spec:
                             - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0
                               message: maintenance.defragment.minReclaim must be a quantity of at least 1Mi, such as 500Mi. Write Mi, Gi, M or G, without B or a space
                 backup:
-                  description: What the snapshots of this cluster share. An EtcdSnapshot can choose otherwise.
+                  description: What the snapshots of this cluster share. An EtcdSnapshot can choose otherwise, unless restrictDestination is true.
                   x-kubernetes-validations:
                     - rule: (oldSelf.hasValue() && oldSelf.value() == self) || (!has(self.history) || has(self.destination))
                       message: backup.history needs backup.destination. Set a destination, or remove backup.history
@@ -1265,6 +1265,9 @@ spec:
                                 message: recipients must be public keys of age, such as age1 and more letters and digits
                       required:
                         - recipients
+                    restrictDestination:
+                      type: boolean
+                      description: "True: EtcdSnapshots, EtcdSnapshotSchedules and EtcdOperations of this cluster can use only this destination, with its Secrets, and these recipients. Snapshots that are already stored can still be restored and deleted. Default: false."
                     agent:
                       description: The Pods that save, restore and delete snapshots, and the one that records the history.
                       type: object

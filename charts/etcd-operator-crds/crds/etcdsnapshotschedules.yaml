@@ -453,7 +453,7 @@ spec:
                 conditions:
                   type: array
                   maxItems: 16
-                  description: Ready, Reconciling, Stalled.
+                  description: Ready, Reconciling, Stalled. ForeignEndpoint only as a warning.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type

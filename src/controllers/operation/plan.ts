@@ -27,6 +27,7 @@ import {
   whyNotNow,
   whyOtherCluster,
   whyPaused,
+  whyRestricted,
 } from './refusals.ts';
 import { switchProgress } from './switch.ts';
 
@@ -248,6 +249,7 @@ function restoreProgress(o: ObservedOperation, cluster: EtcdCluster): OperationP
 const whyNoRestore = (o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
   whyOtherCluster(o, cluster) ??
   whyAuthStays(o, cluster) ??
+  whyRestricted(o, cluster) ??
   (cluster.spec.storage.medium === 'Memory'
     ? refused('StorageInMemory', 'a restore needs storage.medium Disk')
     : whyNoMoment(o, cluster));

@@ -4,6 +4,7 @@ import { identityOf, isOwnRecovery } from '../../crd/operation-note.ts';
 import { needsAuthInData } from '../../crd/tenants.ts';
 import { quorum } from '../../etcd/quorum.ts';
 import { withJumpWarning } from '../../etcd/restore.ts';
+import { restrictionsOf, violationOfRestore } from '../../crd/destination-policy.ts';
 import type { ObservedOperation } from './observed.ts';
 import { refused, waiting, type OperationProgress } from './progress.ts';
 
@@ -42,6 +43,12 @@ export const whyAuthStays = ({ operation }: ObservedOperation, cluster: EtcdClus
         'with restore.auth TurnOff, each tenant of auth.delegations could use all keys. Create the operation without TurnOff',
       )
     : undefined;
+
+export function whyRestricted({ operation }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
+  const violation = violationOfRestore(restrictionsOf(cluster), operation.spec.restore);
+  const advice = 'Create the operation again, with restore.location inside backup.destination';
+  return violation && refused('DestinationRestricted', `${violation.cause}. ${advice}`);
+}
 
 const createdAgain = 'The EtcdCluster was deleted and created again before this operation was complete.';
 

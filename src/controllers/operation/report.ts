@@ -4,6 +4,7 @@ import type { EtcdOperationStatus, OperationResult } from '../../crd/etcdoperati
 import { truncated } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
+import { unrestrictedWarning } from '../foreign-endpoint.ts';
 import type { ObservedOperation } from './observed.ts';
 import type { OperationPlan } from './plan.ts';
 import type { OperationProgress } from './progress.ts';
@@ -27,6 +28,7 @@ function progressStatus({ operation, cluster, now }: ObservedOperation, plan: Op
     Reconciling: is(['waiting', 'inProgress'].includes(plan.kind)),
     Stalled: is(['stalled', 'refused', 'failed'].includes(plan.kind), 'NotStalled'),
     Complete: is(isOver),
+    ...unrestrictedWarning(destinationOf(operation), cluster),
   };
   return withoutUndefined<EtcdOperationStatus>({
     observedGeneration: operation.metadata?.generation ?? 0,
@@ -39,6 +41,8 @@ function progressStatus({ operation, cluster, now }: ObservedOperation, plan: Op
     conditions: Object.entries(verdicts).map(([type, verdict]) => dated(operation, now, type, verdict)),
   });
 }
+
+const destinationOf = ({ spec }: ObservedOperation['operation']) => spec.restore?.location?.destination;
 
 const foundIn = ({ status }: ObservedOperation['operation']) => ({ preview: status?.preview, check: status?.check });
 

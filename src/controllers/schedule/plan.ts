@@ -1,5 +1,6 @@
 // The plan for a schedule: what to create or delete now, and what the status says. Pure.
 import { messages, readAsUTC } from '../../crd/messages.ts';
+import type { EtcdCluster } from '../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { isStandby } from '../../crd/phases.ts';
 import { isReason, reasons, type Reason } from '../../crd/reasons.ts';
@@ -8,6 +9,7 @@ import type { KubeError } from '../../errors.ts';
 import { lastUntil, nextAfter } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
 import { isMadeSince, isZoneOfMachine, milliseconds } from '../../values/time.ts';
+import { restrictionsOf, violationOf } from '../../crd/destination-policy.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { snapshotName } from './snapshot-of.ts';
 import { active, isRejected, lastEnded, newestGood, toCorrect, toDelete, troubleOf } from './snapshots.ts';
@@ -41,8 +43,19 @@ export function planSchedule(o: ObservedSchedule): SchedulePlan {
   }
   const rest = spec.suspend ? said('Suspended') : whyNoData(o.cluster);
   if (rest !== undefined) return { state: 'ready', ...rest };
-  const plan = planToWork(o);
-  const { timeZone = 'UTC' } = spec;
+  return restricted(o, o.cluster) ?? withZoneAdvice(o, planToWork(o));
+}
+
+/** Each EtcdSnapshot would be refused too. This tells at once, and not at the next run. */
+function restricted({ schedule }: ObservedSchedule, cluster: EtcdCluster): SchedulePlan | undefined {
+  const violation = violationOf(restrictionsOf(cluster), schedule.spec.template.spec);
+  if (violation === undefined) return undefined;
+  const message = `The schedule takes and deletes no snapshots: ${violation.cause}. Remove spec.template.spec.${violation.field}.`;
+  return { state: 'stalled', reason: 'DestinationRestricted', message };
+}
+
+function withZoneAdvice({ schedule }: ObservedSchedule, plan: SchedulePlan): SchedulePlan {
+  const { timeZone = 'UTC' } = schedule.spec;
   return isZoneOfMachine(timeZone) ? { ...plan, message: `${plan.message} ${readAsUTC('timeZone', timeZone)}` } : plan;
 }
 

@@ -5,19 +5,21 @@ import { retrying } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import { takenAt } from '../bases.ts';
+import { unrestrictedWarning } from '../foreign-endpoint.ts';
 import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
 import { active, newestGood } from './snapshots.ts';
 
 export function reportSchedule(o: ObservedSchedule, plan: SchedulePlan): EtcdSnapshotScheduleStatus {
-  const { schedule, now } = o;
+  const { schedule, cluster, now } = o;
+  const all = { ...verdicts(plan), ...unrestrictedWarning(schedule.spec.template.spec.destination, cluster) };
   return withoutUndefined<EtcdSnapshotScheduleStatus>({
     observedGeneration: schedule.metadata?.generation ?? 0,
     lastScheduleTime: lastScheduleTime(o, plan),
     ...newest(o),
     nextScheduleTime: plan.next === undefined ? undefined : rfc3339(plan.next),
     active: namesOfActive(o),
-    conditions: Object.entries(verdicts(plan)).map(([type, verdict]) => dated(schedule, now, type, verdict)),
+    conditions: Object.entries(all).map(([type, verdict]) => dated(schedule, now, type, verdict)),
   });
 }
 

@@ -1,4 +1,5 @@
 // The writes besides the status: our finalizer and note, the Pods of agents, and their settings.
+import { restrictionKey, settingsAt } from '../../crd/agent-settings.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { annotations, snapshotFinalizer } from '../../crd/labels.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
@@ -7,7 +8,6 @@ import type { Kube } from '../../kube/kube.ts';
 import { configMaps, pods } from '../../kube/objects.ts';
 import { createOneOf } from '../agent-create.ts';
 import { writeNote, type Writer } from '../status.ts';
-import { settingsAt } from './desired/kept-settings.ts';
 import { createIdentity, issueIdentity } from './identity.ts';
 import { hasSnapshot } from './others.ts';
 import type { SnapshotPlan, SnapshotStep } from './progress.ts';
@@ -59,10 +59,12 @@ async function keepSettings(
   snapshot: EtcdSnapshot,
   { kept, uid }: Extract<SnapshotStep, { kind: 'KeepSettings' }>,
 ): Promise<void> {
+  // In a merge patch, null removes a key.
+  const data = { [restrictionKey]: null, ...kept.data };
   await unlessRefused(
     uid === undefined
       ? kube.create(configMaps, kept)
-      : kube.patch(configMaps, settingsAt(snapshot), { metadata: { ...kept.metadata, uid }, data: kept.data }),
+      : kube.patch(configMaps, settingsAt(snapshot), { metadata: { ...kept.metadata, uid }, data }),
   );
 }
 

@@ -1,4 +1,5 @@
 // The controller of EtcdSnapshots. It starts the agents that store, verify and delete the data.
+import { settingsAt } from '../../crd/agent-settings.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
@@ -10,7 +11,6 @@ import { startController, type SmallController } from '../passes.ts';
 import { actOnSnapshot } from './act.ts';
 import { keepsSettingsLater } from './assess/state.ts';
 import { agentAppName } from './desired/agent-pod.ts';
-import { settingsAt } from './desired/kept-settings.ts';
 import { observeSnapshot, type SnapshotSources } from './observe.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import { paced, planSnapshot, rests } from './plan.ts';

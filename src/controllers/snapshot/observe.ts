@@ -1,4 +1,5 @@
 // One observation of a snapshot: all reads of a pass. A snapshot that is over needs little besides its own Pods.
+import { settingsAt } from '../../crd/agent-settings.ts';
 import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules, group } from '../../crd/kinds.ts';
@@ -18,9 +19,9 @@ import { containerAtWork } from '../agent-state.ts';
 import { membersOf } from '../healthy-members.ts';
 import { isAwaited } from './awaited.ts';
 import { agentAppName, agentSteps } from './desired/agent-pod.ts';
-import { settingsAt } from './desired/kept-settings.ts';
 import type { AgentSeen, Keeps, ObservedSnapshot } from './observed.ts';
 import { hasSnapshot } from './others.ts';
+import { restrictionsWithoutCluster } from '../restrictions.ts';
 import { restoredNow } from '../restored.ts';
 import {
   deletesData,
@@ -28,6 +29,7 @@ import {
   isBeingDeleted,
   isComplete,
   isCopy,
+  isEdited,
   isNewest,
   isOver,
   keepsSettingsLater,
@@ -47,7 +49,7 @@ export async function observeSnapshot(
   const snapshot = await orAbsent(kube.get(etcdSnapshots, at));
   if (snapshot === undefined) return undefined;
   const agents = await agentsOf(kube, snapshot);
-  if (isOver(snapshot)) return { now: now(), snapshot, agents, members: [], ...(await forDeletion(kube, snapshot)) };
+  if (isOver(snapshot)) return { now: now(), snapshot, agents, members: [], ...(await forLater(kube, snapshot)) };
   // A running agent goes on: its snapshot is possibly the last one of this cluster.
   if (agents.every(isStopped) && !isBeingDeleted(snapshot) && (await isNamespaceEnding(kube, at.namespace)))
     return { now: now(), snapshot, agents, members: [], isNamespaceEnding: true };
@@ -71,7 +73,7 @@ async function observeForWork(
   agents: readonly AgentSeen[],
 ): Promise<ObservedSnapshot> {
   const { kube, now } = sources;
-  const { cluster, keptSettings } = await settingsOf(kube, snapshot);
+  const { cluster, keptSettings, restrictions } = await settingsOf(kube, snapshot);
   const members = cluster === undefined ? [] : await membersOf(kube, cluster);
   const program = await programOf(kube, sources.agents);
   const keeps = deletesData(snapshot) ? await keepsOf(kube, snapshot) : undefined;
@@ -81,6 +83,7 @@ async function observeForWork(
     agents,
     cluster,
     keptSettings,
+    restrictions,
     members,
     program,
     keeps,
@@ -103,16 +106,19 @@ async function mustWait(kube: Kube, { snapshot, agents, isSought, now }: Observe
   return isFull && (isBeingDeleted(snapshot) || !(await isAwaited(kube, snapshot, now)));
 }
 
-type WithSettings = Pick<ObservedSnapshot, 'cluster' | 'keptSettings'>;
+type WithSettings = Pick<ObservedSnapshot, 'cluster' | 'keptSettings' | 'restrictions'>;
 
 async function settingsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> {
   const at = settingsAt(snapshot);
   const cluster = await orAbsent(kube.get(etcdClusters, { ...at, name: snapshot.spec.clusterName }));
-  return withoutUndefined<WithSettings>({ cluster, keptSettings: await orUnknown(kube.get(configMaps, at)) });
+  const keptSettings = await orUnknown(kube.get(configMaps, at));
+  const restrictions = cluster ? undefined : await restrictionsWithoutCluster(kube, at.namespace, keptSettings);
+  return withoutUndefined<WithSettings>({ cluster, keptSettings, restrictions });
 }
 
-const forDeletion = async (kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> =>
-  keepsSettingsLater(snapshot) ? settingsOf(kube, snapshot) : {};
+/** A deletion needs the kept settings, and a deletion or a restore uses an edited destination. */
+const forLater = async (kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> =>
+  keepsSettingsLater(snapshot) || isEdited(snapshot) ? settingsOf(kube, snapshot) : {};
 
 /** Only in the first pass: it decides whether the snapshot is a new run. */
 async function scheduleOf(kube: Kube, snapshot: EtcdSnapshot): Promise<EtcdSnapshotSchedule | undefined> {

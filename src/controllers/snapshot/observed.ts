@@ -4,6 +4,7 @@ import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import type { Program } from '../agent-container.ts';
 import type { AgentSeen } from '../agent-seen.ts';
+import type { Restriction } from '../../crd/destination-policy.ts';
 import type { MemberSeen } from '../healthy-members.ts';
 
 export type { AgentSeen, MemberSeen };
@@ -18,6 +19,8 @@ export interface ObservedSnapshot {
   readonly cluster?: EtcdCluster;
   /** The settings of the agents for the time after the cluster. */
   readonly keptSettings?: ConfigMap;
+  /** Only without the cluster: what restricts the destination instead. */
+  readonly restrictions?: readonly Restriction[];
   /** Healthy voters that can be asked, the leader last. */
   readonly members: readonly MemberSeen[];
   /** How to run an agent. Absent if the operator does not know its own image. */

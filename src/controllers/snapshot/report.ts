@@ -3,15 +3,33 @@ import { dataOf } from '../../agent/names.ts';
 import { dated, type Verdict } from '../../crd/conditions.ts';
 import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/etcdsnapshot.ts';
 import { soughtReason } from '../../crd/origin.ts';
+import type { Condition } from '../../crd/status.ts';
 import { bytes } from '../../values/quantity.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
+import { endpointWarning, endpointWarningIn, foreignEndpoint } from '../foreign-endpoint.ts';
+import { chosenDestinations } from './assess/destinations.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import type { DataNews, SnapshotPlan, SnapshotProgress, Stored } from './progress.ts';
-import { deletedAt, isBeingDeleted, isComplete, startedAt, storedAt } from './assess/state.ts';
+import { deletedAt, isBeingDeleted, isComplete, isEdited, isOver, startedAt, storedAt } from './assess/state.ts';
 import { uriOf } from './assess/uri.ts';
 
-export function reportSnapshot(o: ObservedSnapshot, { progress, data }: SnapshotPlan): EtcdSnapshotStatus {
+export function reportSnapshot(o: ObservedSnapshot, plan: SnapshotPlan): EtcdSnapshotStatus {
+  const status = statusOfPlan(o, plan);
+  const others = status.conditions?.filter(({ type }) => type !== foreignEndpoint);
+  return others === undefined ? status : { ...status, conditions: [...others, ...warnings(o)] };
+}
+
+/** A snapshot that is over keeps its warning until an edit, because its passes do not read the cluster. */
+function warnings(o: ObservedSnapshot): readonly Condition[] {
+  const { snapshot, cluster, now } = o;
+  if (o.isNamespaceEnding === true || (isOver(snapshot) && !isEdited(snapshot)))
+    return [endpointWarningIn(snapshot.status)].filter((kept) => kept !== undefined);
+  const verdicts = Object.entries(endpointWarning(chosenDestinations(o), cluster));
+  return verdicts.map(([type, verdict]) => dated(snapshot, now, type, verdict));
+}
+
+function statusOfPlan(o: ObservedSnapshot, { progress, data }: SnapshotPlan): EtcdSnapshotStatus {
   if (progress !== undefined) return progressStatus(o, progress);
   return data === undefined ? unchanged(o) : withDataNews(o, data);
 }

@@ -215,6 +215,7 @@ export const fields = {
     'spec.backup.destination.volumeClaim.claimName',
     'spec.backup.encryption',
     'spec.backup.encryption.recipients',
+    'spec.backup.restrictDestination',
     'spec.backup.agent',
     'spec.backup.agent.serviceAccountName',
     'spec.backup.agent.resources',

@@ -59,6 +59,14 @@ export const snapshotReasons = {
     'A snapshot has no destination.',
     'Set `destination` in the EtcdSnapshot, or `backup.destination` in the EtcdCluster.',
   ),
+  DestinationRestricted: person(
+    'A snapshot, a schedule or a restore asks for a destination, recipients or a name that `backup.restrictDestination` does not allow.',
+    'Remove the field that the message names, or give it the value of the EtcdCluster. To use another store once, set `backup.restrictDestination` to false for that time.',
+  ),
+  ForeignEndpoint: row('warning')(
+    'Agents of this object send credentials to an endpoint that is neither that of their cloud nor that of the EtcdCluster.',
+    'If you trust the endpoint, nothing, or move it into `backup.destination`. Otherwise replace the credentials, and set `backup.restrictDestination`.',
+  ),
   UnknownImage: person(
     'The operator does not know its own image, and cannot start agents.',
     'Run the operator in a Pod with the variables POD_NAME and POD_NAMESPACE, and allow it to read this Pod. The manifests and the chart do both. Outside of a Pod, set `--agent-image`.',

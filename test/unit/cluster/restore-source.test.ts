@@ -45,7 +45,7 @@ test('the newest good snapshot of a schedule counts, by the time when it began',
     snapshot('corrupt', { startTime: '2026-01-05T00:00:00Z', contains: ['Corrupt'] }),
     snapshot('deleted', { startTime: '2026-01-06T00:00:00Z' }, true),
   ];
-  expect(newestGood(all)).toEqual({ location });
+  expect(newestGood(all).location).toEqual(location);
   expect(newestGood([])).toEqual({});
 });
 
@@ -56,7 +56,7 @@ test('the operator does not choose between an empty cluster and the lost one tha
     unclear: expect.stringMatching(/empty.* 1\b.*old.*48211/),
   });
   const successor = snapshot('new', { ...empty.status, revision: '1000048300' });
-  expect(newestGood([old, successor])).toEqual({ location });
+  expect(newestGood([old, successor]).location).toEqual(location);
 });
 
 test('without a choice of a person, verified snapshots of this very etcd cluster go first', () => {

@@ -71,6 +71,13 @@ test('the history is encrypted where the snapshots are', async () => {
   expect(taskOf(await ground.recorder()).recipients).toEqual(['age1abc']);
 });
 
+test('restrictDestination replaces no recorder', async () => {
+  const { ground, histories } = await recording();
+  await ground.edit({ backup: { restrictDestination: true } });
+  await histories.pass();
+  expect([histories.writes, histories.errors]).toEqual([[], []]);
+});
+
 describe('a new Pod', () => {
   const divergent = [{ name: 'shop-b', id: '2a', equalRevision: '7', time: rfc3339(0) }];
   const newImage = { spec: { containers: [{ name: 'operator', image: 'example.com/etcd-operator:2' }] } };

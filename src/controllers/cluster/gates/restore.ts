@@ -180,7 +180,9 @@ export function whatIsMissing(o: Observed, purpose: Purpose): Held | undefined {
   return source.program === undefined ? unknownImage(purpose.impact, purpose.lacks) : undefined;
 }
 
-function noSnapshot(o: Observed, purpose: Purpose, { unclear, awaited }: RestoreSource): Held {
+function noSnapshot(o: Observed, purpose: Purpose, { unclear, awaited, restricted }: RestoreSource): Held {
+  if (restricted !== undefined)
+    return cannotRestore(purpose, 'DestinationRestricted', restricted, { action: liftRestriction });
   if (unclear !== undefined)
     return cannotRestore(purpose, 'SnapshotUnclear', unclear, {
       action: `${purpose.correct} There, set \`source\` to Snapshot, and \`snapshotName\` to the one that you want.`,
@@ -189,6 +191,8 @@ function noSnapshot(o: Observed, purpose: Purpose, { unclear, awaited }: Restore
   const isOfLater = purpose.record.restore?.source === 'Schedule' && awaited?.clusterName === clusterName(o).name;
   return awaited === undefined || isOfLater ? notThere(o, purpose) : notComplete(o, purpose, awaited);
 }
+
+const liftRestriction = 'Delete the EtcdOperation, or set spec.backup.restrictDestination to false until it is over.';
 
 const withoutObject = ({ correct }: Purpose): string =>
   `${correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
@@ -261,20 +265,23 @@ function tryAgain(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts
 const failed = (o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts): Held =>
   cannotRestore(purpose, pod.reason ?? 'RestoreFailed', whyFailed(pod), {
     next: 'The operator tries again every minute.',
-    action: `${[whatToFix(pod.reason, purpose.record), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
+    action: `${[whatToFix(o, pod.reason, purpose.record), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
   });
 
 /** Without the last full stop. */
 const whyFailed = ({ message }: RestorePodFacts): string => message.replace(/[\s.]+$/, '');
 
-function whatToFix(reason: Reason | undefined, { restore }: Bootstrap): string {
+function whatToFix(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
   if (reason === 'SnapshotUnclear') return 'Name the snapshot that you want: set `location.manifest`.';
   if (reason === 'MomentNotCovered') return 'Set `time` or `revision` to a moment that the history has.';
   if (reason === 'SnapshotLacksAuth')
     return 'Use a later snapshot, or restore into a new cluster without `auth.delegations`.';
   const isOfStore = reason === 'StoreRefused' || reason === 'StoreUnreachable';
-  return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? editAdvice : ''}`.trim();
+  return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? adviceOnEdit(o) : ''}`.trim();
 }
+
+const adviceOnEdit = ({ restore: { restricted } = {} }: Observed): string =>
+  restricted === undefined ? editAdvice : `The operator ignores \`destination\` in the EtcdSnapshot: ${restricted}.`;
 
 function working(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts & Pick<Work, 'doing'>): Held {
   const { node = '' } = pod;

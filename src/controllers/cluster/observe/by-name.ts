@@ -40,6 +40,7 @@ import {
   type RestoreSource,
   type Source,
 } from '../observed/restore.ts';
+import { isLastResortCandidate } from '../observed/snapshot-ways.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
 import { SharedNodes } from './shared-nodes.ts';
 import { fromSnapshots } from './snapshot-lists.ts';
@@ -229,14 +230,20 @@ export async function observeRestore(
 
 function findLastResort(
   kube: Kube,
-  { metadata, spec: { backup }, status }: EtcdCluster & { readonly status: EtcdClusterStatus },
+  cluster: EtcdCluster & { readonly status: EtcdClusterStatus },
   now: number,
 ): Promise<RestoreSource> {
+  const {
+    metadata,
+    spec: { backup },
+    status,
+  } = cluster;
+  const isCandidate = (snapshot: EtcdSnapshot): boolean => isLastResortCandidate(cluster, snapshot);
   const history = backup?.history === undefined ? undefined : backup.destination;
   return fromSnapshots(kube, now, {
     scope: { namespace: metadata?.namespace ?? '' },
-    about: [status.clusterID, history],
-    answer: (snapshots) => bestOf(snapshots, status, history),
+    about: [status.clusterID, backup],
+    answer: (snapshots) => bestOf(snapshots.filter(isCandidate), status, history),
   });
 }
 

@@ -227,7 +227,7 @@ function observedOf(
     ...restartOf(reads),
     ...otherTasks(reads),
     ...withoutUndefined({
-      restoreAsked: restoreAsked(reads.tasks, reads.cluster.status?.clusterID),
+      restoreAsked: restoreAsked(reads.tasks, reads.cluster),
       successor: successor && withFailedRestore(successor, last),
     }),
     ...(reads.budget === undefined ? {} : { budget: reads.budget }),

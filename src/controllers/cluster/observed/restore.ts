@@ -3,7 +3,7 @@ import type { Reached } from '../../../agent/replay/replay-task.ts';
 import type { Answer, FailureReason, LastEntry } from '../../../agent/task.ts';
 import { isCorrupt, withMoreHistory } from '../../../agent/wanted.ts';
 import type { Destination } from '../../../crd/destination.ts';
-import type { EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
 import { annotations } from '../../../crd/labels.ts';
@@ -16,7 +16,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { answerIn } from '../../agent-answer.ts';
 import type { Program } from '../../agent-container.ts';
 import { explained, isOver, troubleOfOthers, waitOf, type Wait } from '../../agent-state.ts';
-import { editedWay } from '../../../crd/same-store.ts';
+import { restrictionsOf, violationOfRestore } from '../../../crd/destination-policy.ts';
 import { copyContainer, readingStep, restoreSteps, type SnapshotLocation } from '../desired/restore-pod.ts';
 import { hasEnded, lacksImage, stateOf, troubleOfOnce } from './container.ts';
 import { newestMoment, sameDataAgain } from './last-moment.ts';
@@ -35,6 +35,8 @@ export interface RestoreSource {
   readonly awaited?: Awaited;
   /** Why the operator does not choose a snapshot of the schedule by itself. */
   readonly unclear?: string;
+  /** Why `restrictDestination` allows no location. With a location: why the edited destination of the EtcdSnapshot is not used. */
+  readonly restricted?: string;
   /** The best snapshot if no member has data. Absent until the operator has read all snapshots, and if Kubernetes refuses that. */
   readonly lastResort?: Restore | 'None';
   /** That snapshot is from before the last recovery of quorum. */
@@ -55,9 +57,11 @@ export interface RestoreAsked extends OperationIdentity {
   readonly restore: Restore;
 }
 
-/** The oldest open operation for this very etcd cluster. Undefined if there is none. */
-export function restoreAsked(tasks: readonly Task[], clusterID: string | undefined): RestoreAsked | undefined {
-  const first = tasks.find(({ spec }) => spec.type === 'Restore' && spec.clusterID === clusterID);
+/** The oldest open operation for this very etcd cluster, with a destination that the cluster allows. Undefined if there is none. */
+export function restoreAsked(tasks: readonly Task[], cluster: EtcdCluster): RestoreAsked | undefined {
+  const first = tasks
+    .filter(({ spec }) => spec.type === 'Restore' && spec.clusterID === cluster.status?.clusterID)
+    .find(({ spec }) => violationOfRestore(restrictionsOf(cluster), spec.restore) === undefined);
   const { restore } = first?.spec ?? {};
   return first === undefined || restore === undefined
     ? undefined
@@ -65,14 +69,13 @@ export function restoreAsked(tasks: readonly Task[], clusterID: string | undefin
 }
 
 export type Source = Pick<RestoreSource, 'location' | 'awaited' | 'unclear'> & {
-  /** The destination that a person has set in the EtcdSnapshot since then. */
-  readonly edited?: Destination;
+  /** The EtcdSnapshot that has the location. */
+  readonly snapshot?: EtcdSnapshot;
 };
 
 function dataOf(snapshot: EtcdSnapshot | undefined): Source {
   const location = snapshot?.status?.location;
-  if (snapshot === undefined || location === undefined) return {};
-  return withoutUndefined<Source>({ location, edited: editedWay(location.destination, snapshot) });
+  return snapshot === undefined || location === undefined ? {} : { location, snapshot };
 }
 
 export function sourceOfSnapshot(snapshot: EtcdSnapshot | undefined): Source {

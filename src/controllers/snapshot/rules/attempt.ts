@@ -1,11 +1,12 @@
 // One attempt: an agent in a Pod works on a task. Taking a snapshot and deleting its data go the same way. Pure.
 import type { Answer, Task } from '../../../agent/task.ts';
+import { settingsAt } from '../../../crd/agent-settings.ts';
 import { forRefusedUser, withoutUnusable } from '../../../crd/pod-security.ts';
 import { isReason, natureOf, type Reason } from '../../../crd/reasons.ts';
 import { milliseconds, rfc3339 } from '../../../values/time.ts';
 import { isCorrected, isLate, troubleOfWait } from '../../agent-state.ts';
 import { agentName, agentPods, type AgentInput } from '../desired/agent-pod.ts';
-import { settingsAt, settingsIn, settingsKey } from '../desired/kept-settings.ts';
+import { settingsIn, settingsKey } from '../desired/kept-settings.ts';
 import type { AgentSeen, ObservedSnapshot } from '../observed.ts';
 import type { Failure, SnapshotPlan, SnapshotProgress, SnapshotStep } from '../progress.ts';
 import { attemptOf, deletedAt, isEdited, startedAt } from '../assess/state.ts';

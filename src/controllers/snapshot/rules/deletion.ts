@@ -1,8 +1,11 @@
 // Deletes the data of a snapshot before its object, if the spec says so and nothing speaks against it. Pure.
 import type { DeletionTask } from '../../../agent/task.ts';
+import type { Destination } from '../../../crd/destination.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { editedWay, isSameStore, otherWay } from '../../../crd/same-store.ts';
+import { isStoredFor, type Violation } from '../../../crd/destination-policy.ts';
+import { violationIn } from '../assess/destinations.ts';
 import { attempt, beginAgent, remove, waiting, type Work } from './attempt.ts';
 import type { Keeps, ObservedSnapshot } from '../observed.ts';
 import { turnOf, withEditAdvice } from './ways.ts';
@@ -10,7 +13,7 @@ import type { SnapshotPlan, Stored } from '../progress.ts';
 import { deletedAt, hasDeletionBegun, limitMinutes, placeOf } from '../assess/state.ts';
 
 export function deletion(o: ObservedSnapshot): SnapshotPlan {
-  const { spec, status } = o.snapshot;
+  const { spec } = o.snapshot;
   const location = placeOf(o.snapshot);
   if (location === undefined) return release(o, 'DeletingSnapshot', 'No data is deleted with this EtcdSnapshot.');
   if (spec.deletionPolicy !== 'Delete') return keep(o, 'the deletion policy is Retain');
@@ -22,11 +25,24 @@ export function deletion(o: ObservedSnapshot): SnapshotPlan {
   if (o.keeps !== undefined) return keep(o, whys[o.keeps]);
   if (o.isRestored === true)
     return waiting('DeletingSnapshot', 'The data is deleted when no open restore names this EtcdSnapshot any more.');
-  const decided = attempt(o, workOf(o, location));
-  return status?.location === undefined && isHopeless(o, decided)
-    ? release(o, 'KeepingData', 'The store possibly has a part of the data: the operator could not delete it.')
-    : withEditAdvice(decided, 'To delete only the object, set `deletionPolicy` to Retain.');
+  return deleteData(o, location);
 }
+
+function deleteData(o: ObservedSnapshot, location: Stored['location']): SnapshotPlan {
+  const { snapshot } = o;
+  const { destination } = location;
+  const violation = isStoredFor(snapshot.spec.clusterName, snapshot) ? undefined : violationIn(o, { destination });
+  if (violation !== undefined) return keep(o, `it was stored for another cluster, and ${violation.cause}`);
+  const decided = attempt(o, workOf(o, location));
+  if (snapshot.status?.location === undefined && isHopeless(o, decided))
+    return release(o, 'KeepingData', 'The store possibly has a part of the data: the operator could not delete it.');
+  const refused = editedWay(destination, snapshot) && violationOfEdit(o);
+  const ignored = refused === undefined ? '' : `The operator ignores spec.destination: ${refused.cause}. `;
+  return withEditAdvice(decided, `${ignored}To delete only the object, set \`deletionPolicy\` to Retain.`);
+}
+
+const violationOfEdit = (o: ObservedSnapshot): Violation | undefined =>
+  violationIn(o, { destination: o.snapshot.spec.destination });
 
 const keep = (o: ObservedSnapshot, why: string): SnapshotPlan =>
   hasDeletionBegun(o.snapshot)
@@ -50,14 +66,18 @@ const whys: Readonly<Record<Keeps, string>> = {
 };
 
 /** With the identity of today: the author of an EtcdSnapshot must not get an earlier one for a destination of their choice. */
-function waysOfToday({ snapshot, cluster }: ObservedSnapshot, stored: Stored['location']): Stored['location'][] {
+function waysOfToday(o: ObservedSnapshot, stored: Stored['location']): Stored['location'][] {
+  const { snapshot, cluster } = o;
   if (snapshot.status?.location === undefined) return [];
   const { destination: known, manifest, serviceAccountName: earlier } = stored;
   const { destination: ofCluster, agent } = cluster?.spec.backup ?? {};
-  const destination = editedWay(known, snapshot) ?? otherWay(known, ofCluster);
+  const destination = allowedEdit(o, known) ?? otherWay(known, ofCluster);
   if (destination !== undefined) return [{ destination, manifest }];
   return isReplaced(earlier, agent?.serviceAccountName) ? [{ destination: known, manifest }] : [];
 }
+
+const allowedEdit = (o: ObservedSnapshot, known: Destination): Destination | undefined =>
+  violationOfEdit(o) === undefined ? editedWay(known, o.snapshot) : undefined;
 
 const isReplaced = (earlier: string | undefined, today = earlier): boolean =>
   earlier !== undefined && earlier !== today;

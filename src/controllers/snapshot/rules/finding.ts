@@ -1,5 +1,6 @@
 // An EtcdSnapshot that came back without its status: an agent finds its data in the store again. Pure.
 // Danger avoided: the name of an old night gets the data of today's cluster, which is often new and empty.
+import { folderOf } from '../../../agent/names.ts';
 import type { FindTask } from '../../../agent/task.ts';
 import type { Destination } from '../../../crd/destination.ts';
 import { originOf, type Origin } from '../../../crd/origin.ts';
@@ -8,6 +9,7 @@ import { hash } from '../../../values/hash.ts';
 import { same } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { otherWay } from '../../../crd/same-store.ts';
+import { violationIn } from '../assess/destinations.ts';
 import { limitMinutes } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
@@ -20,8 +22,24 @@ export function finding(o: ObservedSnapshot): SnapshotPlan {
   const origin = originOf(o.snapshot);
   const destination = destinationOf(o, origin);
   if (destination === undefined) return o.cluster === undefined ? withoutCluster(o) : waiting('NoDestination', noStore);
-  const { way, hasOtherStore } = turnOf(o, destination, otherWays(o, destination, origin));
-  const decided = attempt(o, { ...workOf(o, taskOf(o, way, origin)), hasOtherStore });
+  const tasks = [destination, ...otherWays(o, destination, origin)].map((way) => taskOf(o, way, origin));
+  const violations = tasks.map((task) => violationIn(o, { destination: task.destination, paths: pathsOf(task) }));
+  const [first, ...others] = tasks.filter((_, index) => violations[index] === undefined);
+  return first === undefined ? restricted(o, violations[0]?.cause) : search(o, first, others);
+}
+
+/** Anybody who creates an EtcdSnapshot can write the annotation that these names come from. */
+const pathsOf = ({ destination, cluster, manifest }: FindTask): readonly string[] =>
+  [folderOf(destination, cluster), manifest].filter((path) => path !== undefined);
+
+function restricted({ agents }: ObservedSnapshot, cause = ''): SnapshotPlan {
+  const message = `No agent looks for the data: ${cause}. Set spec.destination to match, or lift the restriction for now.`;
+  return { ...waiting('DestinationRestricted', message), steps: remove(agents) };
+}
+
+function search(o: ObservedSnapshot, first: FindTask, others: readonly FindTask[]): SnapshotPlan {
+  const { way: task, hasOtherStore } = turnOf(o, first, others);
+  const decided = attempt(o, { ...workOf(o, task), hasOtherStore });
   const { progress } = decided;
   const advice = progress && endings[progress.reason];
   if (progress?.failure === undefined || advice === undefined) return withEditAdvice(decided);

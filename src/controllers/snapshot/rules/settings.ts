@@ -1,4 +1,5 @@
 // Keeps the settings of the agents for the time after their cluster, until its last EtcdSnapshot is deleted. And notices their correction. Pure.
+import { restrictionKey, restrictionText } from '../../../crd/agent-settings.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { hash } from '../../../values/hash.ts';
 import { isRecord, same } from '../../../values/same.ts';
@@ -17,7 +18,8 @@ export function withKeptSettings(o: ObservedSnapshot, plan: SnapshotPlan): Snaps
 function keep({ snapshot, cluster, keptSettings: live }: ObservedSnapshot): readonly SnapshotStep[] {
   if (cluster === undefined) return [];
   const wanted = agentSpecIn(cluster.spec);
-  if (live === undefined ? isEmpty(wanted) : same(settingsIn(live), wanted)) return [];
+  const hasSettings = live === undefined ? isEmpty(wanted) : same(settingsIn(live), wanted);
+  if (hasSettings && live?.data?.[restrictionKey] === restrictionText(cluster.spec)) return [];
   const uid = live?.metadata?.uid;
   return [{ kind: 'KeepSettings', kept: keptSettings(snapshot, cluster.spec), ...(uid === undefined ? {} : { uid }) }];
 }

@@ -16,6 +16,7 @@ import { attempt, remove, waiting, working, type Work } from './attempt.ts';
 import type { MemberSeen, ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan, Stored } from '../progress.ts';
 import { attemptOf, hasFinalizer, startedAt, storedAt } from '../assess/state.ts';
+import { violationIn } from '../assess/destinations.ts';
 import { uriOf } from '../assess/uri.ts';
 import { verifying } from './verifying.ts';
 
@@ -80,6 +81,11 @@ function take(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   const destination = snapshot.spec.destination ?? cluster.spec.backup?.destination;
   if (destination === undefined) {
     return waiting('NoDestination', `Neither this EtcdSnapshot nor EtcdCluster ${clusterName} has a destination.`);
+  }
+  const violation = violationIn(o, snapshot.spec);
+  if (violation !== undefined) {
+    const message = `No snapshot is taken: ${violation.cause}. Remove spec.${violation.field} from this EtcdSnapshot.`;
+    return { ...waiting('DestinationRestricted', message), steps: remove(o.agents) };
   }
   const recipients = recipientsFor(o, cluster);
   if (lacksKey(snapshot, recipients)) return waiting('CannotVerify', reasons.CannotVerify.meaning);

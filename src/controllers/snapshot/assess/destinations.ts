@@ -1,0 +1,24 @@
+// Which destinations the author of an EtcdSnapshot has chosen, and whether agents use them. Pure.
+import type { Destination } from '../../../crd/destination.ts';
+import { originOf } from '../../../crd/origin.ts';
+import { same } from '../../../values/same.ts';
+import { restrictionsOf, violationOf, type Request, type Violation } from '../../../crd/destination-policy.ts';
+import type { ObservedSnapshot } from '../observed.ts';
+import { placeOf } from './state.ts';
+
+export const violationIn = (
+  { cluster, restrictions = [] }: ObservedSnapshot,
+  request: Request,
+): Violation | undefined => violationOf(cluster === undefined ? restrictions : restrictionsOf(cluster), request);
+
+/** From the spec, and from the annotation of an object that came back. Without those that a restriction keeps agents from using. */
+export function chosenDestinations(o: ObservedSnapshot): readonly Destination[] {
+  const { snapshot, cluster, isSought } = o;
+  const stored = placeOf(snapshot)?.destination;
+  // The snapshot waits for its cluster, which possibly has the same endpoint.
+  if ((cluster ?? isSought ?? stored) === undefined) return [];
+  const noted = isSought && originOf(snapshot)?.location?.destination;
+  return [snapshot.spec.destination, noted]
+    .filter((destination) => destination !== undefined)
+    .filter((destination) => same(destination, stored) || violationIn(o, { destination }) === undefined);
+}
