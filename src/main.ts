@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentSource } from './controllers/agent-program.ts';
-import { budgetsWithin } from './controllers/budgets.ts';
+import { budgetsWithin, type Budgets } from './controllers/budgets.ts';
 import { startCertificates } from './controllers/certificates/controller.ts';
 import { identitiesFrom } from './controllers/certificates/identities.ts';
 import { startClusters, type ClusterController } from './controllers/cluster/controller.ts';
@@ -22,7 +22,7 @@ import { createKube, type KubeClient } from './kube/client.ts';
 import { monotonicClock } from './kube/clock.ts';
 import { createEventRecorder } from './kube/events.ts';
 import { takePart } from './kube/lease.ts';
-import { limitsWithin, type Limits } from './kube/limits.ts';
+import { limitsWithin } from './kube/limits.ts';
 import { NamespaceLeases } from './kube/namespace-leases.ts';
 import { OwnShares } from './kube/own-shares.ts';
 import { shareCount } from './kube/share-table.ts';
@@ -40,7 +40,7 @@ interface Process {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly kube: KubeClient;
-  readonly limits: Limits;
+  readonly budgets: Budgets;
 }
 
 interface Running {
@@ -58,12 +58,14 @@ async function main(): Promise<void> {
   const config = readConfig(process.argv.slice(2), process.env);
   const log = createLog(config.logLevel);
   const metrics = createMetrics();
-  const limits = limitsWithin(memoryLimit());
+  const budgets = budgetsWithin(limitsWithin(memoryLimit()));
+  const { limits, sizes } = budgets;
   const kube = await createKube({
     userAgent: 'etcd-operator',
     observeCall: metrics.kubeRequest,
     trim,
     memory: limits,
+    sizes,
     ...(config.kubeconfig === undefined ? {} : { kubeConfig: config.kubeconfig }),
   }).catch(refuseKubeconfig);
   if (config.giveCRDsTo !== undefined) return giveCRDsTo(kube, config.giveCRDsTo).finally(() => kube.close());
@@ -89,7 +91,7 @@ async function main(): Promise<void> {
     log.info({ signal }, 'stopping');
     return stopping.abort();
   });
-  if (await crds.allowWork(stopping.signal)) running = work({ config, log, metrics, kube, limits });
+  if (await crds.allowWork(stopping.signal)) running = work({ config, log, metrics, kube, budgets });
   await stopped;
   await running?.stop();
   log.info('stopped');
@@ -178,7 +180,7 @@ interface Working {
   readonly all: readonly Controller[];
 }
 
-function start({ config, log, metrics, kube, limits }: Process, etcd: Etcd, shares: OwnShares): Working {
+function start({ config, log, metrics, kube, budgets }: Process, etcd: Etcd, shares: OwnShares): Working {
   const unfenced = kube.within({ deadlineMs: writeDeadlineMs });
   const namespaces = new NamespaceLeases({
     kube: unfenced,
@@ -195,7 +197,7 @@ function start({ config, log, metrics, kube, limits }: Process, etcd: Etcd, shar
     writer: kube.within({ deadlineMs: writeDeadlineMs, mayWriteUntil }),
     namespaces: config.watchNamespaces,
     shares,
-    budgets: budgetsWithin(limits),
+    budgets,
     worksIn: (namespace) => namespaces.holds(namespace),
     mayWrite: (namespace) => refuseWithoutLease(mayWriteUntil(namespace)),
     // An Event tells what has happened, also if its namespace has moved on since.

@@ -3,18 +3,18 @@ import { CacheBudget } from '../kube/cache-budget.ts';
 import { monotonicClock } from '../kube/clock.ts';
 import { unlimited, type Limits } from '../kube/limits.ts';
 import { PassBudget } from '../kube/pass-budget.ts';
-import { UserSizes } from './user-sizes.ts';
+import { WatchedSizes } from '../kube/watched-sizes.ts';
 
 export interface Budgets {
   readonly limits: Limits;
   readonly caches: CacheBudget;
   readonly passes: PassBudget;
-  readonly userSizes: UserSizes;
+  readonly sizes: WatchedSizes;
 }
 
 export const budgetsWithin = (limits: Limits = unlimited): Budgets => ({
   limits,
   caches: new CacheBudget(limits.cacheBytes),
   passes: new PassBudget(limits.passBytes, monotonicClock),
-  userSizes: new UserSizes(),
+  sizes: new WatchedSizes(),
 });

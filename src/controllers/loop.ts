@@ -56,7 +56,6 @@ export interface LoopOptions {
   readonly watches: readonly Watched[];
   /** A watched object changed. Calls `enqueue` for each object that needs a pass. */
   readonly onChange: WatcherOptions['onChange'];
-  readonly onRestart?: WatcherOptions['onRestart'];
   /** A watch broke and is open again: changes were possibly missed. */
   readonly onGap?: () => void;
   /** Kubernetes refuses the Lease of the namespace, so there is no pass over this object. Resolves to whether it exists. Default: as watched. */
@@ -182,7 +181,7 @@ function queueOf(shared: ControllerOptions, options: LoopOptions, parked: Parked
 
 export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop {
   const { kube, events, log, shares = allOpen } = shared;
-  const { subject, watches, onChange, onLeft, onGap = () => undefined, onRestart = () => undefined } = options;
+  const { subject, watches, onChange, onLeft, onGap = () => undefined } = options;
   const stopping = new AbortController();
   const isNews = onceUntilItChanges(monotonicClock);
   const enqueue = (key: string): void => {
@@ -196,17 +195,16 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop
     kube,
     clock: monotonicClock,
     watches,
-    onChange(kind, object, change, bytes) {
+    onChange(kind, object, change) {
       if (kind === watches[0]?.kind) parked.note(keyOf(object), change);
       try {
-        onChange(kind, object, change, bytes);
+        onChange(kind, object, change);
       } catch (error) {
         // Otherwise one odd object would break the watch of all namespaces, again and again.
         log.error({ kind: kind.kind, object: keyOf(object), err: error }, 'change not handled');
       }
     },
     onGap,
-    onRestart,
     onError({ kind }, error) {
       if (isNews(kind, String(error))) log.info({ kind, ...whyFields(error) }, 'watch broke, trying again');
     },

@@ -23,6 +23,6 @@ export async function restrictionsWithoutCluster(
   namespace: string,
   kept: ConfigMap | undefined,
 ): Promise<readonly Restriction[]> {
-  const { items } = await kube.list(etcdClusters, { namespace });
+  const { items } = await kube.list(etcdClusters, { namespace, where: (each) => restrictionsOf(each).length > 0 });
   return [...keptRestrictions(kept), ...items.flatMap(restrictionsOf)];
 }

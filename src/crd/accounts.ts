@@ -30,6 +30,9 @@ export const usernamesOf = ({ login, user }: Account): readonly string[] =>
 /** A ConfigMap holds 1 MiB, and the note about an EtcdUser with the longest names has about 1 KiB. */
 export const mostAccounts = { inCluster: 1000, inNamespace: 250 } as const;
 
+/** For the EtcdUsers of one namespace: about 2,000 EtcdUsers as kubectl applies them. */
+export const maxUserBytes = 8 * 1024 ** 2;
+
 /** The limit that keeps one more EtcdUser of this namespace out of the notes. */
 export function limitReached(
   accounts: readonly Pick<Account, 'namespace'>[],

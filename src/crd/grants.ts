@@ -85,6 +85,3 @@ const isGiven = (value: unknown): boolean =>
   [value['password'], value['former']].every(
     (turn) => turn === undefined || (hasAll(turn, 'string', 'username', 'seed') && hasAll(turn, 'number', 'turn')),
   );
-
-/** For the EtcdUsers of one namespace: about 2,000 EtcdUsers as kubectl applies them. A cluster takes 250 from one namespace. */
-export const maxUserBytes = 8 * 1024 ** 2;

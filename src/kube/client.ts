@@ -12,6 +12,7 @@ import { Pressure } from './pressure.ts';
 import { asText, Connection, type Call, type ConnectionOptions, type Reader } from './request.ts';
 import { asKubeRequest, passMemory } from './spending.ts';
 import { eventsOf } from './watch-stream.ts';
+import { WatchedSizes } from './watched-sizes.ts';
 
 export type Verb = keyof Kube;
 
@@ -26,6 +27,8 @@ export interface KubeOptions extends ConnectionOptions {
   readonly trim?: Trim;
   /** For lists. Default: none. */
   readonly memory?: MemoryLimits;
+  /** The watches of the client keep it up to date. */
+  readonly sizes?: WatchedSizes;
   /** Called after every request, and after the head of a watch. `code` is OK or a KubeCode. */
   readonly observeCall?: (verb: Verb, kind: string, seconds: number, code: string) => void;
 }
@@ -58,8 +61,8 @@ export async function createKube(options: KubeOptions): Promise<KubeClient> {
   const connection = await Connection.open(options);
   const versions = new KnownVersions();
   const pressure = new Pressure(monotonicClock);
-  const { trim = (object) => object, memory = unlimited } = options;
-  const lists = new ListReader(memory, monotonicClock, trim);
+  const { trim = (object) => object, memory = unlimited, sizes = new WatchedSizes() } = options;
+  const lists = new ListReader(memory, monotonicClock, trim, sizes);
   const client = (limits: Limits) => new Client({ connection, versions, pressure, lists, trim }, limits, options);
   return Object.assign(client({}), {
     pressure,
@@ -203,7 +206,8 @@ class Client implements Kube {
       const answer = await this.#observed('watch', kind, () =>
         this.#connection.stream({ what, method: 'GET', path, deadlineMs, signal }),
       );
-      for await (const event of eventsOf<T>(what, answer, { signal, quietMs: this.#watchQuietMs })) {
+      const onSize = this.#lists.watching(kind, options);
+      for await (const event of eventsOf<T>(what, answer, { signal, quietMs: this.#watchQuietMs, onSize })) {
         if ('object' in event) this.#versions.heard(kind, event.object.metadata?.resourceVersion);
         yield 'object' in event ? { ...event, object: this.#trim(event.object) } : event;
       }

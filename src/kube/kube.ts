@@ -38,8 +38,7 @@ export interface List<T> {
 export type WatchEvent<T> =
   /** Always the first event. From now on the watch misses no change. Without a resourceVersion, it can miss earlier changes. */
   | { readonly type: 'OPEN' }
-  /** `bytes`: the size of the whole object, as the API server sends it. */
-  | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED'; readonly object: T; readonly bytes?: number }
+  | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED'; readonly object: T }
   /** The server reports that it lives, and its current resourceVersion. */
   | { readonly type: 'BOOKMARK'; readonly resourceVersion: string };
 

@@ -2,12 +2,13 @@
 import { KubeError } from '../errors.ts';
 import { inMiB, MiB, sizeOf } from '../values/size-of.ts';
 import type { Clock } from './clock.ts';
-import type { ListOptions } from './kube.ts';
+import type { ListOptions, WatchOptions } from './kube.ts';
 import type { Limits } from './limits.ts';
 import { ListSplitter } from './list-stream.ts';
 import type { Kind, KubeObject } from './objects.ts';
-import { collectionPath, selectorsOf } from './paths.ts';
+import { collectionPath, selectorOf, selectorsOf } from './paths.ts';
 import { passMemory } from './spending.ts';
+import type { WatchedSizes } from './watched-sizes.ts';
 
 export interface ListMeta {
   readonly resourceVersion: string;
@@ -36,19 +37,28 @@ export class ListReader {
   readonly #limits: Limits;
   readonly #clock: Clock;
   readonly #trim: <T extends KubeObject>(object: T) => T;
+  readonly #sizes: WatchedSizes;
   readonly #large = new Map<string, LargeList>();
 
-  constructor(limits: Limits, clock: Clock, trim: <T extends KubeObject>(object: T) => T) {
+  constructor(limits: Limits, clock: Clock, trim: <T extends KubeObject>(object: T) => T, sizes: WatchedSizes) {
     this.#limits = limits;
     this.#clock = clock;
     this.#trim = trim;
+    this.#sizes = sizes;
+  }
+
+  /** For a watch that has just opened. The result takes the size of each object that it reports. */
+  watching(kind: Kind<KubeObject>, options: WatchOptions): (object: KubeObject, bytes: number) => void {
+    if (selectorOf(options) !== undefined) return () => undefined;
+    if (options.resourceVersion === undefined) this.#sizes.clear(kind, options);
+    return ({ metadata = {} }, bytes) => this.#sizes.note(kind, metadata, bytes);
   }
 
   /** Resolves when the request can be sent. Both this and `page` throw a KubeError with the code TooLarge. */
   async begin<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<Listing<T>> {
     const { where = () => true, brief = (item) => item, maxBytes = this.#limits.listKeptBytes } = options;
     const key = collectionPath(kind, options, { ...selectorsOf(options), maxBytes });
-    await this.#waitIfLarge(key);
+    await this.#waitIfLarge(key, this.#watchedBytes(kind, options));
     const items: T[] = [];
     const sizes = { received: 0, kept: 0 };
     const keep = (text: string): void => {
@@ -73,10 +83,17 @@ export class ListReader {
     return { items, page };
   }
 
+  /** 0 if no watch shows the size of this list. Throws if it is too large. */
+  #watchedBytes<T>(kind: Kind<KubeObject>, options: ListOptions<T>): number {
+    const bytes = selectorOf(options) === undefined ? this.#sizes.bytesIn(kind, options.namespace ?? '') : 0;
+    if (bytes > this.#limits.listReceivedBytes) throw tooLarge(kind, options, this.#limits.listReceivedBytes);
+    return bytes;
+  }
+
   /** The list can be refused during the wait. */
-  async #waitIfLarge(key: string): Promise<void> {
-    const large = this.#recall(key);
-    if (large !== undefined) await passMemory()?.expect(large.bytes);
+  async #waitIfLarge(key: string, watchedBytes: number): Promise<void> {
+    const bytes = this.#recall(key)?.bytes ?? watchedBytes;
+    if (bytes > largeBytes) await passMemory()?.expect(bytes);
     this.#recall(key);
   }
 

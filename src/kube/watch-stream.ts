@@ -9,11 +9,18 @@ type WireEvent<T> = {
   readonly object: T;
 };
 
+interface StreamOptions {
+  readonly signal: AbortSignal;
+  readonly quietMs: number;
+  /** Gets the bytes of each reported object. 0: it was deleted. */
+  readonly onSize: (object: KubeObject, bytes: number) => void;
+}
+
 /** Ends with the server, with the signal, or when the caller stops reading. */
 export async function* eventsOf<T extends KubeObject>(
   what: string,
   answer: IncomingMessage,
-  { signal, quietMs }: { signal: AbortSignal; quietMs: number },
+  { signal, quietMs, onSize }: StreamOptions,
 ): AsyncGenerator<WatchEvent<T>> {
   // Bookmarks arrive about every 60 s. An API server that has seen no change of the kind since its start sends none.
   let isQuiet = false;
@@ -30,7 +37,10 @@ export async function* eventsOf<T extends KubeObject>(
       const { type, object }: WireEvent<T> = JSON.parse(line);
       if (type === 'ERROR') throw watchRefusal(what, object);
       if (type === 'BOOKMARK') yield { type, resourceVersion: object.metadata?.resourceVersion ?? '' };
-      else yield { type, object, bytes: line.length };
+      else {
+        onSize(object, type === 'DELETED' ? 0 : line.length);
+        yield { type, object };
+      }
     }
   } catch (error) {
     if (!isQuiet) throw unavailable(what, 'the stream broke off', error, signal);

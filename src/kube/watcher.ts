@@ -19,10 +19,8 @@ export interface WatcherOptions {
   readonly kube: Kube;
   readonly clock: Clock;
   readonly watches: readonly Watched[];
-  /** An object of this kind was added, changed or deleted. `bytes`: its size at the API server. */
-  readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change, bytes: number) => void;
-  /** A watch begins again, and reports all objects as added. It does not report those that were deleted meanwhile. */
-  readonly onRestart?: (watched: Watched) => void;
+  /** An object of this kind was added, changed or deleted. */
+  readonly onChange: (kind: Kind<KubeObject>, object: KubeObject, change: Change) => void;
   /** A broken watch is open again. Changes of this kind were possibly missed. */
   readonly onGap: (kind: Kind<KubeObject>) => void;
   /** A watch broke, and will be opened again. For an optional watch that is forbidden, called once until it is allowed. */
@@ -139,20 +137,18 @@ export class Watcher {
   }
 
   #hear(watch: Watch, event: WatchEvent<KubeObject>): void {
-    if (event.type === 'OPEN') return this.#opened(watch);
+    if (event.type === 'OPEN') {
+      watch.open = true;
+      watch.denied = undefined;
+      if (watch.broken || watch.isListing) this.#options.onGap(watch.kind);
+      watch.broken = watch.isListing = false;
+      return;
+    }
     watch.isListing = event.type === 'ADDED' && watch.resourceVersion === undefined;
     const version = event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata?.resourceVersion;
     if (!watch.isListing) Object.assign(watch, { resourceVersion: version, failures: 0 });
     if (event.type === 'BOOKMARK' || isLastChange(event)) return;
-    this.#options.onChange(watch.kind, event.object, event.type, event.bytes ?? 0);
-  }
-
-  #opened(watch: Watch): void {
-    const hadGap = watch.broken || watch.isListing;
-    Object.assign(watch, { open: true, denied: undefined, broken: false, isListing: false });
-    if (!hadGap) return;
-    this.#options.onGap(watch.kind);
-    if (watch.resourceVersion === undefined) this.#options.onRestart?.(watch);
+    this.#options.onChange(watch.kind, event.object, event.type);
   }
 }
 

@@ -1,7 +1,7 @@
 // The controller of EtcdUsers beside that of certificates. The test writes what the controller of the cluster would: its status and its notes.
 import { X509Certificate } from 'node:crypto';
 import { budgetsWithin } from '../../src/controllers/budgets.ts';
-import type { UserSizes } from '../../src/controllers/user-sizes.ts';
+import type { WatchedSizes } from '../../src/kube/watched-sizes.ts';
 import { reconcileUser } from '../../src/controllers/user/controller.ts';
 import { userSources } from '../../src/controllers/user/offer.ts';
 import { accessOf } from '../../src/crd/access.ts';
@@ -60,7 +60,7 @@ export const valuesOf = ({ data }: Secret): Record<string, string> =>
 export class Bindings extends Passes {
   readonly ground: Ground;
   readonly certificates: Certificates;
-  readonly userSizes: UserSizes;
+  readonly sizes: WatchedSizes;
   /** Where the EtcdUser of the test is. */
   at = tenant;
 
@@ -70,7 +70,7 @@ export class Bindings extends Passes {
       userSources({ kube: ground.kube, now: () => ground.now, namespaces, budgets, onGone: () => undefined });
     super(ground, (ports, key) => reconcileUser({ ...ports, sources: sources() }, key), around);
     this.ground = ground;
-    this.userSizes = budgets.userSizes;
+    this.sizes = budgets.sizes;
     this.certificates = new Certificates(ground);
   }
 

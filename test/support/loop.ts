@@ -4,7 +4,7 @@ import type { EtcdCluster } from '../../src/crd/etcdcluster.ts';
 import { etcdClusters, etcdUsers } from '../../src/crd/kinds.ts';
 import { Memory } from '../../src/controllers/cluster/memory.ts';
 import { reconcileCluster, type Ports } from '../../src/controllers/cluster/reconcile.ts';
-import { UserSizes } from '../../src/controllers/user-sizes.ts';
+import { WatchedSizes } from '../../src/kube/watched-sizes.ts';
 import type { Etcd } from '../../src/etcd/etcd.ts';
 import type { Kube } from '../../src/kube/kube.ts';
 import type { Told } from '../../src/kube/events.ts';
@@ -144,7 +144,7 @@ export interface Traits {
   /** The namespaces that it watches. Default: all. */
   readonly namespaces?: readonly string[];
   /** Default: the EtcdUsers of no namespace are too large. */
-  readonly userSizes?: UserSizes;
+  readonly sizes?: WatchedSizes;
   /** For the names and the token that it gives. */
   readonly random?: (bytes: number) => Uint8Array;
   /** Default: that of the ground, where each client with TLS is root. */
@@ -193,7 +193,7 @@ export class Operator {
     {
       forgetsSteps = false,
       namespaces = [],
-      userSizes = new UserSizes(),
+      sizes = new WatchedSizes(),
       random,
       etcd: client = () => this.#ground.etcd,
       defaultVersion = settings.defaultVersion,
@@ -217,7 +217,7 @@ export class Operator {
         settings: { ...settings, defaultVersion },
         agents,
         namespaces,
-        userSizes,
+        sizes,
         now: () => this.#ground.now,
         ...(random === undefined ? {} : { random }),
       },

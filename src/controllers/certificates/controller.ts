@@ -46,7 +46,7 @@ export function startCertificates(options: CertificateOptions): Controller {
     kube,
     domain,
     namespaces,
-    userSizes: budgets.userSizes,
+    sizes: budgets.sizes,
     operations,
     issuerAt,
     connectAnew,

@@ -33,9 +33,11 @@ export class ClusterLimit {
   note(key: string, cluster: EtcdCluster, change: Change): void {
     if (change === 'DELETED') return this.forget(key);
     if (isAdmitted(cluster)) return this.#admit(key);
-    if (this.#admitted.get(namespaceIn(key))?.has(key) === true) return;
-    const isTold = isRefused(cluster) && cluster.status?.observedGeneration === cluster.metadata?.generation;
-    this.#candidates.set(key, isTold ? 'told' : 'new');
+    if (isRefused(cluster)) {
+      this.forget(key);
+      this.#candidates.set(key, cluster.status?.observedGeneration === cluster.metadata?.generation ? 'told' : 'new');
+    } else if (this.#hasRoom(key)) this.#admit(key);
+    else this.#candidates.set(key, 'new');
   }
 
   /** The cluster no longer exists. */
@@ -45,6 +47,11 @@ export class ClusterLimit {
     this.#candidates.delete(key);
   }
 
+  /** The cluster has found no room so far. */
+  isCandidate(key: string): boolean {
+    return this.#candidates.has(key);
+  }
+
   isTold(key: string): boolean {
     return this.#candidates.get(key) === 'told';
   }
@@ -52,7 +59,7 @@ export class ClusterLimit {
   /** Before each pass. False: the cluster gets none, and its status says why. */
   async admits(ports: Ports, key: string): Promise<boolean> {
     if (!this.#candidates.has(key)) return true;
-    if ((this.#admitted.get(namespaceIn(key))?.size ?? 0) < this.#max) this.#admit(key);
+    if (this.#hasRoom(key)) this.#admit(key);
     else if (!this.isTold(key)) await this.#refuse(ports, key);
     if (this.#candidates.has(key)) ports.later(key, recheckMs);
     return !this.#candidates.has(key);
@@ -67,6 +74,11 @@ export class ClusterLimit {
     const { decided, status } = tooManyClusters(cluster, sources.now(), this.#max);
     await writeStatus(actors, etcdClusters, cluster, status);
     if (!isRefused(cluster)) onDecision(cluster, status, decided, eventOf(status, decided));
+  }
+
+  #hasRoom(key: string): boolean {
+    const keys = this.#admitted.get(namespaceIn(key)) ?? new Set();
+    return keys.has(key) || keys.size < this.#max;
   }
 
   #admit(key: string): void {

@@ -103,7 +103,8 @@ export function startClusters(options: ClusterOptions): ClusterController {
       census.note(key, memory.knows(key));
       if (!memory.knows(key)) limit.forget(key);
     },
-    priorityOf: (key) => precedence.priorityOf(key),
+    // A refusal is cheap, and must not wait behind the creations of its namespace.
+    priorityOf: (key) => (limit.isCandidate(key) ? 'lowest' : precedence.priorityOf(key)),
     givesWay: (priority) => priority === 'low' && turns.isRepairing(),
     // Many, because passes mostly wait.
     workers: 16,
@@ -185,7 +186,7 @@ function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessib
       settings,
       agents,
       namespaces,
-      userSizes: budgets.userSizes,
+      sizes: budgets.sizes,
       operations: memory.operations,
       nodes: memory.nodes,
       now: () => Date.now(),

@@ -98,26 +98,23 @@ export function startUsers(options: ControllerOptions): Controller {
   const onGone = (key: string): void => {
     onLeft(key);
     concerned.forget(key);
-    budgets.userSizes.note(key, 0);
   };
   const sources = userSources({ kube, namespaces, onGone, budgets, now: () => Date.now() });
-  const byUser = (key: string, user: EtcdUser, bytes: number): readonly string[] => {
+  const byUser = (key: string, user: EtcdUser): readonly string[] => {
     const keys = concerned.byUser(key, user);
-    budgets.userSizes.note(key, bytes);
     if (ours.has(key)) metrics.user(key, concerned.stateOf(key));
     return keys;
   };
-  const keysAfter = (object: KubeObject, change: Change, bytes: number): readonly string[] => {
+  const keysAfter = (object: KubeObject, change: Change): readonly string[] => {
     if (!isOfKind(etcdUsers, object)) return usersAround(object, change, concerned, sources);
-    if (change !== 'DELETED') return byUser(keyOf(object), object, bytes);
+    if (change !== 'DELETED') return byUser(keyOf(object), object);
     onGone(keyOf(object));
     return [];
   };
   const loop: Loop = startLoop(options, {
     subject: 'user',
     watches: watchesOf(namespaces),
-    onChange: (_, object, change, bytes) => keysAfter(object, change, bytes).forEach((key) => loop.enqueue(key)),
-    onRestart: ({ kind, scope }) => (kind === etcdUsers ? budgets.userSizes.clear(scope.namespace) : undefined),
+    onChange: (_, object, change) => keysAfter(object, change).forEach((key) => loop.enqueue(key)),
     onLeft,
     pass(key) {
       const watched = concerned.atRest(key);

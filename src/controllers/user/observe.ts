@@ -2,6 +2,7 @@
 import { accessOf, clusterOfUser } from '../../crd/access.ts';
 import { withDefaults } from '../../crd/defaults.ts';
 import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import { maxUserBytes } from '../../crd/accounts.ts';
 import type { EtcdUser } from '../../crd/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
@@ -46,8 +47,9 @@ async function withCluster(sources: UserSources, user: EtcdUser): Promise<Observ
   const access = accessOf(user, cluster);
   const isRefused = cluster === undefined || access.refusal !== undefined;
   const offer = isRefused ? undefined : await offerOf(sources, cluster, user, access);
-  const isOversized =
-    sources.budgets.userSizes.isOversized(user.metadata?.namespace ?? '', clusterOfUser(user).namespace) || undefined;
+  const { namespace = '' } = user.metadata ?? {};
+  const bytes = namespace === clusterOfUser(user).namespace ? 0 : sources.budgets.sizes.bytesIn(etcdUsers, namespace);
+  const isOversized = bytes > maxUserBytes || undefined;
   return withoutUndefined<ObservedUser>({ now: sources.now(), user, access, offer, isOversized });
 }
 

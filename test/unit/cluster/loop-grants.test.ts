@@ -1,11 +1,12 @@
 // EtcdUsers become users of etcd, and go again: the whole loop against fakes.
 import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { UserSizes } from '../../../src/controllers/user-sizes.ts';
-import { limitReached, mostAccounts, roleOf } from '../../../src/crd/accounts.ts';
-import { maxUserBytes, grantsKey } from '../../../src/crd/grants.ts';
+import { maxUserBytes, limitReached, mostAccounts, roleOf } from '../../../src/crd/accounts.ts';
+import { grantsKey } from '../../../src/crd/grants.ts';
+import { etcdUsers } from '../../../src/crd/kinds.ts';
 import { KubeError } from '../../../src/errors.ts';
 import { rangeOfPrefix, type AuthEntry } from '../../../src/etcd/auth.ts';
 import { configMaps, namespaces, pods } from '../../../src/kube/objects.ts';
+import { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
 import {
   accountsIn,
   addUser,
@@ -263,15 +264,15 @@ describe('the permissions', () => {
 });
 
 describe('an EtcdUser that the operator cannot see', () => {
-  const userSizes = new UserSizes();
-  userSizes.note('team-a/large', maxUserBytes + 1);
+  const sizes = new WatchedSizes();
+  sizes.note(etcdUsers, { namespace: 'team-a', name: 'large' }, maxUserBytes + 1);
   test.each<[string, () => unknown]>([
     ['a list is forbidden', () => ground.kube.forbid('list', 'EtcdUser')],
     [
       'its namespace is not watched',
       () => (operator = new Operator(ground, undefined, { namespaces: [at.namespace] })),
     ],
-    ['its namespace has too large EtcdUsers', () => (operator = new Operator(ground, undefined, { userSizes }))],
+    ['its namespace has too large EtcdUsers', () => (operator = new Operator(ground, undefined, { sizes }))],
   ])('stays if %s, within its delegation', async (_, blind) => {
     await tenant();
     blind();

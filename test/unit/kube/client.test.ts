@@ -225,7 +225,7 @@ describe('watches', () => {
     };
     expect(await collect({ resourceVersion: '3' })).toEqual([
       { type: 'OPEN' },
-      { type: 'MODIFIED', object: map, bytes: JSON.stringify({ type: 'MODIFIED', object: map }).length },
+      { type: 'MODIFIED', object: map },
       { type: 'BOOKMARK', resourceVersion: '7' },
     ]);
     const query = Object.fromEntries(seen[0]?.url.searchParams ?? []);

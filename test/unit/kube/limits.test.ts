@@ -7,6 +7,7 @@ import { limitsWithin } from '../../../src/kube/limits.ts';
 import { ListReader } from '../../../src/kube/list-reader.ts';
 import { configMaps, type ConfigMap } from '../../../src/kube/objects.ts';
 import { PassBudget } from '../../../src/kube/pass-budget.ts';
+import { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
 import { MiB } from '../../../src/values/size-of.ts';
 import { FakeClock, settle } from '../../support/fake-clock.ts';
 
@@ -16,7 +17,7 @@ describe('a list', () => {
 
   function listing() {
     const [clock, sent] = [new FakeClock(), { items: 0 }];
-    const reader = new ListReader(limits, clock, (object) => object);
+    const reader = new ListReader(limits, clock, (object) => object, new WatchedSizes());
     async function* answer(count: number): AsyncGenerator<Buffer> {
       yield Buffer.from('{"metadata":{"resourceVersion":"1"},"items":[');
       for (sent.items = 0; sent.items < count; sent.items += 1) yield await Promise.resolve(item);
@@ -26,7 +27,7 @@ describe('a list', () => {
       const { items, page } = await reader.begin(configMaps, { namespace: 'a', ...options });
       return page(answer(count)).then(() => items);
     }
-    return { clock, sent, list };
+    return { clock, sent, list, reader };
   }
 
   test('ends as soon as its kept items exceed the limit, and says which objects these are', async () => {
@@ -43,6 +44,20 @@ describe('a list', () => {
     expect(await list(20, { where: ({ data }) => data === undefined })).toHaveLength(1);
     expect(await list(20, { brief: () => ({}) })).toHaveLength(21);
     await expect(list(40, { where: () => false })).rejects.toThrow('more than 8 MiB');
+  });
+
+  test('is refused without a request while a watch shows that it is too large', async () => {
+    const { list, reader } = listing();
+    const watch = (options = {}) => reader.watching(configMaps, { signal: AbortSignal.abort(), ...options });
+    const large = { metadata: { namespace: 'a', name: 'large' } };
+    for (const shrink of [() => watch({ resourceVersion: '1' })(large, 0), watch]) {
+      watch()(large, 9 * MiB);
+      watch({ labels: { team: 'x' } })(large, 0);
+      await expect(list(0)).rejects.toThrow('more than 8 MiB');
+      expect([await list(0, { namespace: 'b' }), await list(0, { labels: { team: 'x' } })].flat()).toHaveLength(2);
+      shrink();
+      expect(await list(0)).toHaveLength(1);
+    }
   });
 
   test('that was too large is refused for 30 s without a request, only in its namespace', async () => {

@@ -1,9 +1,9 @@
 // When an EtcdUser gets no login: each cause has its reason, nothing is written meanwhile, and an edit heals it.
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { maxUserBytes } from '../../../src/crd/accounts.ts';
 import type { EtcdUserSpec } from '../../../src/crd/etcduser.ts';
 import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
 import { annotations } from '../../../src/crd/labels.ts';
-import { maxUserBytes } from '../../../src/crd/grants.ts';
 import { namespaces, secrets } from '../../../src/kube/objects.ts';
 import { delegating } from '../../support/accounts.ts';
 import { available, Bindings, grantFor, itsSecret, putNotes, serving } from '../../support/bindings.ts';
@@ -226,7 +226,7 @@ test('an operator that does not watch the namespace of the cluster says so, and 
 test('too large EtcdUsers in a namespace stop a new login there, and not one that works', async () => {
   await b.cluster();
   await b.create();
-  b.userSizes.note('team-a/large', maxUserBytes + 1);
+  b.sizes.note(etcdUsers, { namespace: 'team-a', name: 'large' }, maxUserBytes + 1);
   expect(await b.settle()).toBe('Stalled TooManyObjects');
   await b.give();
   expect(await b.settle()).toMatch(/^Ready/);

@@ -1,6 +1,7 @@
 // What the status of a cluster says about its EtcdUsers. These are only warnings: no EtcdUser stalls a cluster. Pure.
+import { maxUserBytes } from '../../../crd/accounts.ts';
 import { delegatedPrefixes } from '../../../crd/access.ts';
-import { maxUserBytes, seedName } from '../../../crd/grants.ts';
+import { seedName } from '../../../crd/grants.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { accountRoles } from '../../../etcd/auth.ts';
 import { listedShortly, quoted, withFullStop } from '../../../values/sentence.ts';

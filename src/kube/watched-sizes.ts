@@ -1,0 +1,44 @@
+// How many bytes the objects of one kind take in each namespace, as the API server sends them to watches without a selector. So the operator
+// knows that a list is too large without asking for it. A sum can be too low while a watch begins.
+import type { Scope } from './kube.ts';
+
+interface Named {
+  readonly kind: string;
+}
+
+interface Sizes {
+  total: number;
+  readonly byName: Map<string, number>;
+}
+
+export class WatchedSizes {
+  /** By kind and namespace. */
+  readonly #kinds = new Map<string, Map<string, Sizes>>();
+
+  /** `bytes`: 0 for a deleted object. */
+  note({ kind }: Named, { namespace = '', name = '' }: { namespace?: string; name?: string }, bytes: number): void {
+    const namespaces = this.#kinds.get(kind) ?? new Map<string, Sizes>();
+    const sizes = namespaces.get(namespace) ?? { total: 0, byName: new Map<string, number>() };
+    sizes.total += bytes - (sizes.byName.get(name) ?? 0);
+    if (bytes === 0) sizes.byName.delete(name);
+    else sizes.byName.set(name, bytes);
+    if (sizes.byName.size === 0) namespaces.delete(namespace);
+    else namespaces.set(namespace, sizes);
+    this.#kinds.set(kind, namespaces);
+  }
+
+  /** A watch that begins reports all objects, and no earlier deletion. */
+  clear({ kind }: Named, { namespace }: Scope): void {
+    if (namespace === undefined) this.#kinds.delete(kind);
+    else this.#kinds.get(kind)?.delete(namespace);
+  }
+
+  bytesIn({ kind }: Named, namespace: string): number {
+    return this.#kinds.get(kind)?.get(namespace)?.total ?? 0;
+  }
+
+  /** The namespaces in which this kind takes more. */
+  above({ kind }: Named, bytes: number): readonly string[] {
+    return [...(this.#kinds.get(kind) ?? [])].filter(([, { total }]) => total > bytes).map(([namespace]) => namespace);
+  }
+}
