@@ -287,6 +287,9 @@ name the image by its digest. Without --push, the image is in two archives, for 
 other nodes.
 
 Options
+  --local             only what kind or minikube on this machine needs: the image for its processor,
+                      and no plugin
+  --no-plugin         leave out the kubectl plugin, which takes most of the time
   --push REGISTRY     where to push, for example registry.example.com/team. The image gets the name
                       REGISTRY/etcd-operator, and the charts are in REGISTRY/charts. The
                       credentials are those of \`docker login\`
@@ -297,10 +300,12 @@ Options
                       etcdc.yaml installs the plugin with krew
 
 Needs
-  Node 24 with npm, and access to the registry of the base image.
+  Node 24 with npm, and access to the registry of the base image. HTTPS_PROXY, HTTP_PROXY and
+  NO_PROXY apply.
 
 Examples
   npm run release
+  npm run release -- --local
   npm run release -- --push registry.example.com/team`,
   },
 };

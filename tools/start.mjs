@@ -15,6 +15,7 @@ const { checkMachine } = await import('./preflight/machine.mjs');
 const { installModules } = await import('./preflight/modules.mjs');
 const { needsOf } = await import('./preflight/needs.mjs');
 const { findNode, runNode } = await import('./preflight/node.mjs');
+const { proxyEnvironment } = await import('./preflight/proxy.mjs');
 const { orRefuse } = await import('./preflight/refusal.mjs');
 
 const [command = '', ...args] = process.argv.slice(2);
@@ -34,5 +35,7 @@ process.exitCode = await orRefuse(async () => {
   const building = needs.localCluster ? runNode([`${checkout}tools/build/cluster-programs.ts`]) : Promise.resolve(0);
   installDebianPackages();
   installModules();
+  // Only here: the other commands talk to a local cluster, which no proxy can reach.
+  if (command === 'release') Object.assign(process.env, proxyEnvironment(process.env));
   return (await building) || runNode([`${checkout}tools/commands/${command}.ts`, ...args]);
 });

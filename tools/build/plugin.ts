@@ -6,6 +6,7 @@ import { extname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { build } from 'esbuild';
+import type { Report } from './binaries.ts';
 import { licencesOf, packageFolders } from './bundle.ts';
 import { checkout } from './catalog.mjs';
 import { pinnedPackages } from './pinned-packages.ts';
@@ -35,10 +36,15 @@ export const isPlatform = (name: string): name is PlatformName => Object.hasOwn(
 const names = Object.keys(platforms).filter(isPlatform);
 
 /** Writes `kubectl-etcdc-<platform>.tar.gz` for each platform into the folder. Resolves to the names of the files. */
-export async function releasePlugin(folder: string, only: readonly PlatformName[] = names): Promise<string[]> {
+export async function releasePlugin(
+  folder: string,
+  report: Report,
+  only: readonly PlatformName[] = names,
+): Promise<string[]> {
   await mkdir(folder, { recursive: true });
   const written: string[] = [];
-  for (const name of only) {
+  for (const [index, name] of only.entries()) {
+    report(`building the kubectl plugin for ${name} (${index + 1} of ${only.length})`);
     const work = await mkdtemp(join(tmpdir(), 'plugin-'));
     const file = `kubectl-etcdc-${name}.tar.gz`;
     try {

@@ -6,7 +6,7 @@ import { isPlatform, platforms, releasePlugin } from '../build/plugin.ts';
 const { out, only } = understood(process.argv.slice(2));
 // A relative path means where the user is: npm itself starts commands in the checkout.
 const folder = resolve(process.env['INIT_CWD'] ?? '.', out);
-for (const file of await releasePlugin(folder, only)) console.log(`${folder}/${file}`);
+for (const file of await releasePlugin(folder, console.error, only)) console.log(`${folder}/${file}`);
 
 function understood(args: readonly string[]) {
   try {

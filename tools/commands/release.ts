@@ -7,9 +7,9 @@ import { parseReleaseOptions } from '../release/options.ts';
 import { makeRelease, type ReleaseOptions } from '../release/release.ts';
 
 const options = understood(process.argv.slice(2), await baseOfDockerfile());
-console.log(`building on ${options.base}`);
 try {
-  const pushed = await makeRelease(join(checkout, 'dist'), options, releasePlugin);
+  const writePlugin = (folder: string) => releasePlugin(folder, console.log);
+  const pushed = await makeRelease(join(checkout, 'dist'), options, writePlugin, console.log);
   for (const name of pushed) console.log(`pushed ${name}`);
   console.log('The files are in dist/. See docs/releases.md');
 } catch (error) {

@@ -2,11 +2,12 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import type { Report } from '../build/binaries.ts';
 import { checkout } from '../build/catalog.mjs';
 import { blobPath, contentOf, type Content, type Descriptor, type Image } from '../build/oci.ts';
-import { credentialsFor } from './credentials.ts';
+import { messageOf, pullManifest } from './pull.ts';
 import { readReference } from './reference.ts';
-import { checked, Repository, type Source } from './registry.ts';
+import { checked, type Source } from './registry.ts';
 
 export interface Base {
   readonly name: string;
@@ -42,14 +43,10 @@ export async function openBase(text: string, plainHttp = false): Promise<Base> {
     return { name: basename(text), digest: index.digest, index, source: layout(text) };
   }
   const reference = readReference(text);
-  const credentials = await credentialsFor(reference.registry);
-  const source = new Repository(reference, { access: 'pull', plainHttp, credentials });
-  const index = await source.manifest(reference.version).catch((error: unknown) => {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new Error(
-      `cannot read the base image: ${why}. To use a mirror or a folder, add --base: docs/releases.md says how`,
-      { cause: error },
-    );
+  const { manifest: index, repository: source } = await pullManifest(reference, plainHttp).catch((error: unknown) => {
+    const advice =
+      'Behind a proxy, set HTTPS_PROXY. To use a mirror or a folder, add --base: docs/releases.md says how';
+    throw new Error(`cannot read the base image: ${messageOf(error)}\n${advice}`, { cause: error });
   });
   return { name: `${reference.registry}/${reference.repository}`, digest: index.digest, index, source };
 }
@@ -65,11 +62,14 @@ function layout(folder: string): Source {
 export async function readBase(
   { name, index, source }: Base,
   architecture: string,
+  report: Report = () => undefined,
 ): Promise<{ readonly platform: Platform; readonly image: Image }> {
   const found = await find(source, index, architecture);
   if (found === undefined) throw new Error(`${name} has no image for linux/${architecture}`);
   const { config, layers = [] }: Manifest = JSON.parse(textOf(await source.manifest(found.digest)));
   if (config === undefined) throw new Error(`${name} has a manifest without a config: ${found.digest}`);
+  const megabytes = Math.ceil(layers.reduce((sum, { size }) => sum + size, 0) / 1e6);
+  report(`reading the base layers for linux/${architecture}: ${megabytes} MB`);
   return {
     platform: found.platform,
     image: {

@@ -1,4 +1,5 @@
 // The operator's image for each processor: the bundle as one layer on the public base image.
+import type { Report } from '../build/binaries.ts';
 import {
   artifactOf,
   descriptorOf,
@@ -11,7 +12,9 @@ import {
 import { operatorSettings, withApplication } from '../build/operator-image.ts';
 import { readBase, type Base, type Platform } from './base.ts';
 
-const architectures = ['amd64', 'arm64'];
+export const allArchitectures = ['amd64', 'arm64'];
+
+export const ownArchitecture = process.arch === 'x64' ? 'amd64' : process.arch;
 
 interface PlatformImage {
   readonly platform: Platform;
@@ -26,12 +29,13 @@ export interface Images {
   readonly packages: readonly string[];
 }
 
-export async function releaseImages(base: Base): Promise<Images> {
+export async function releaseImages(base: Base, architectures: readonly string[], report: Report): Promise<Images> {
+  report('bundling the operator');
   return withApplication(async (files, packages) => {
     const layer = await layerOf(files);
     const images = await Promise.all(
       architectures.map(async (architecture) => {
-        const { platform, image } = await readBase(base, architecture);
+        const { platform, image } = await readBase(base, architecture, report);
         return { platform, image: artifactOf(withLayer(image, layer, operatorSettings)) };
       }),
     );

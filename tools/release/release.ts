@@ -3,12 +3,13 @@ import { createHash } from 'node:crypto';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { operatorVersion } from '../../src/version.ts';
+import type { Report } from '../build/binaries.ts';
 import { archiveOf, type Artifact } from '../build/oci.ts';
 import { operatorObjects, withImages, yamlOf } from '../install.ts';
 import { openBase } from './base.ts';
 import { packagedChart, packagedCRDs, type ReleasedImage } from './chart.ts';
 import { credentialsFor } from './credentials.ts';
-import { releaseImages, type Images } from './images.ts';
+import { allArchitectures, releaseImages, type Images } from './images.ts';
 import { krewManifest } from './krew.ts';
 import { readReference } from './reference.ts';
 import { Repository } from './registry.ts';
@@ -22,6 +23,9 @@ export interface ReleaseOptions {
   readonly plainHttp?: boolean | undefined;
   /** OWNER/NAME of the repository that publishes the files. */
   readonly github?: string | undefined;
+  /** The processors of the image. Absent: all. */
+  readonly architectures?: readonly string[] | undefined;
+  readonly noPlugin?: boolean | undefined;
 }
 
 /** Replaces the folder. `writePlugin` adds the archives of the kubectl plugin. Resolves to what was pushed, by digest. */
@@ -29,11 +33,13 @@ export async function makeRelease(
   folder: string,
   options: ReleaseOptions,
   writePlugin: (folder: string) => Promise<unknown>,
+  report: Report = () => undefined,
 ): Promise<readonly string[]> {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
+  report(`reading the base image ${options.base}`);
   const base = await openBase(options.base, options.plainHttp);
-  const images = await releaseImages(base);
+  const images = await releaseImages(base, options.architectures ?? allArchitectures, report);
   // No registry on the internet has this name, so a node without the image never gets a foreign one.
   const repository = `${options.push ?? 'localhost'}/etcd-operator`;
   const image = { repository, digest: options.push && images.index.digest };
@@ -43,6 +49,7 @@ export async function makeRelease(
   ]);
   const pushed = options.push === undefined ? [] : await push(options.push, images, charts, options);
 
+  report('writing the charts, install.yaml and the bill of materials');
   const files: Readonly<Record<string, string | readonly Buffer[]>> = {
     ...(options.push === undefined ? archives(images, image) : { 'digests.txt': linesOf(pushed) }),
     ...Object.fromEntries(
@@ -55,9 +62,15 @@ export async function makeRelease(
     'sbom.cdx.json': JSON.stringify(await billOfMaterials(images.packages, base), undefined, 2),
   };
   for (const [file, content] of Object.entries(files)) await writeFile(join(folder, file), content);
-  await writePlugin(folder);
+  if (options.noPlugin !== true) await writePlugin(folder);
+  await writeChecksums(folder, options);
+  return pushed;
+}
+
+/** Also writes the manifest for krew, which has the checksums of the plugin. */
+async function writeChecksums(folder: string, options: ReleaseOptions): Promise<void> {
   const sums = await checksums(folder);
-  if (options.github !== undefined) {
+  if (options.github !== undefined && options.noPlugin !== true) {
     const manifest = krewManifest(options.github, sums);
     await writeFile(join(folder, 'etcdc.yaml'), manifest);
     sums.set('etcdc.yaml', checksum(manifest));
@@ -65,7 +78,6 @@ export async function makeRelease(
   // As `sha256sum --check` reads them.
   const lines = [...sums.keys()].sort().map((file) => `${sums.get(file) ?? ''}  ${file}`);
   await writeFile(join(folder, 'SHA256SUMS'), linesOf(lines));
-  return pushed;
 }
 
 /** For nodes without a registry. Each has the image for one processor, because Docker reads only such archives. */

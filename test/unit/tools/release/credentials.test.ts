@@ -4,6 +4,9 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { credentialsFor } from '../../../../tools/release/credentials.ts';
+import { pullManifest } from '../../../../tools/release/pull.ts';
+import { registryFiles, serveFiles } from '../../../support/file-server.ts';
+import { smallBase } from '../../../support/registry.ts';
 
 const { DOCKER_CONFIG: config, PATH: path } = process.env;
 let folder = '';
@@ -45,4 +48,15 @@ test.each([
   const helper = '#!/bin/sh\necho "{\\"Username\\":\\"$1\\",\\"Secret\\":\\"$(cat)\\"}"\n';
   writeFileSync(join(folder, 'docker-credential-test'), helper, { mode: 0o755 });
   expect(await credentialsFor('registry.example.com')).toEqual({ username: 'get', password: 'registry.example.com' });
+});
+
+test('if the helper fails, a public image is pulled without a login, and a private one names the helper', async () => {
+  const base = smallBase();
+  await using server = await serveFiles(registryFiles('public', '1', base), 401);
+  const registry = `127.0.0.1:${server.port}`;
+  write({ credHelpers: { [registry]: 'test' } });
+  writeFileSync(join(folder, 'docker-credential-test'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+  const pull = (repository: string) => pullManifest({ registry, repository, version: '1' });
+  await expect(pull('public')).resolves.toMatchObject({ manifest: { digest: base.index.digest } });
+  await expect(pull('private')).rejects.toThrow(/wants a login.*docker-credential-test get: exit code 1/);
 });

@@ -38,13 +38,18 @@ describe('the name of an image', () => {
 });
 
 describe('npm run release', () => {
-  test('takes the base of the Dockerfile, and pushes nothing', () => {
+  test('builds everything on the base of the Dockerfile, and pushes nothing', () => {
     expect(parseReleaseOptions([], 'the-base')).toEqual({ base: 'the-base' });
   });
 
   test('pushes to a registry, with or without a slash at the end', () => {
     const args = ['--push', 'r.example.com/team/', '--base', 'other', '--plain-http'];
     expect(parseReleaseOptions(args, '')).toEqual({ push: 'r.example.com/team', base: 'other', plainHttp: true });
+  });
+
+  test('leaves out the plugin on request, and pushes no image for one processor', () => {
+    expect(parseReleaseOptions(['--no-plugin'], '')).toEqual({ base: '', noPlugin: true });
+    expect(() => parseReleaseOptions(['--local', '--push', 'r.example.com'], '')).toThrow('use --no-plugin');
   });
 
   test('refuses what it does not know', () => {

@@ -1,0 +1,37 @@
+// A read-only HTTP server on loopback. It stands in for a public registry or a download site.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { listen } from './faulty-proxy.ts';
+import type { BaseImage } from './registry.ts';
+
+export interface FileServer extends AsyncDisposable {
+  readonly port: number;
+}
+
+/** `files`: the content by the path of the URL. Other paths get the status `otherwise`. */
+export async function serveFiles(files: ReadonlyMap<string, readonly Buffer[]>, otherwise = 404): Promise<FileServer> {
+  const server = createServer((request, response) => {
+    const pieces = files.get(request.url ?? '');
+    response.writeHead(pieces === undefined ? otherwise : 200).end(Buffer.concat(pieces ?? []));
+  });
+  return {
+    port: await listen(server),
+    async [Symbol.asyncDispose]() {
+      const closed = once(server.close(), 'close');
+      server.closeAllConnections();
+      await closed;
+    },
+  };
+}
+
+/** The paths under which a registry serves this image. */
+export function registryFiles(repository: string, tag: string, { index, images }: BaseImage) {
+  const file = (path: string, pieces: readonly Buffer[]) => [`/v2/${repository}/${path}`, pieces] as const;
+  return new Map([
+    file(`manifests/${tag}`, index.pieces),
+    ...images.flatMap(({ manifest, config, layers }) => [
+      file(`manifests/${manifest.digest}`, manifest.pieces),
+      ...[config, ...layers].map(({ digest, pieces }) => file(`blobs/${digest}`, pieces)),
+    ]),
+  ]);
+}
