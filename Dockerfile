@@ -21,6 +21,7 @@ COPY --from=build /built/x509.js /app/x509.js
 COPY --from=build /built/agent.js /app/agent.js
 COPY --from=build /built/agent /app/agent
 COPY --from=build /built/LICENSES.txt /app/LICENSES.txt
+COPY --from=build /built/packages /app/packages
 ENV NODE_ENV=production
 ENV MALLOC_ARENA_MAX=1
 WORKDIR /app

@@ -1,7 +1,7 @@
 // Bundles the operator for its image: minified ES modules and the licences of what went into it. Run from source
 // it takes 60 MB more memory and starts slower. `node tools/build/bundle.ts FOLDER` is what the Dockerfile calls.
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { build, type BuildOptions, type Plugin } from 'esbuild';
 import { checkout } from './catalog.mjs';
 
@@ -26,7 +26,7 @@ const keepApart: Plugin = {
 /** The clients of the stores are files of their own in this folder, because an agent loads only the one that it uses. */
 const agentParts = 'agent';
 
-/** Writes main.js, the files apart, agent.js with its parts, and LICENSES.txt into the folder. Resolves to the folders of the packages in them. */
+/** Writes main.js, the files apart, agent.js with its parts, LICENSES.txt and packages/ into the folder. Resolves to the folders of the packages in them. */
 export async function bundleOperator(
   folder: string,
   entry: string = join(checkout, 'src/main.ts'),
@@ -44,7 +44,21 @@ export async function bundleOperator(
   ];
   const packages = packageFolders(inputs);
   await writeFile(join(folder, 'LICENSES.txt'), await licencesOf(packages));
+  await writePackageManifests(join(folder, 'packages'), packages);
   return packages;
+}
+
+/**
+ * Scanners find npm packages by their package.json, which a bundle lacks. These files only name the packages, and lie
+ * where Node resolves no import.
+ */
+async function writePackageManifests(folder: string, packages: readonly string[]): Promise<void> {
+  for (const path of packages) {
+    const { name, version, license } = await manifestOf(path);
+    const file = join(folder, path.slice(path.indexOf('node_modules/')), 'package.json');
+    await mkdir(dirname(file), { recursive: true });
+    await writeFile(file, JSON.stringify({ name, version, license }));
+  }
 }
 
 async function bundle(files: BuildOptions): Promise<string[]> {
@@ -81,10 +95,15 @@ export async function licencesOf(folders: readonly string[]): Promise<string> {
 
 async function licenceOf(folder: string): Promise<string> {
   const path = join(checkout, folder);
-  const { name, version, license }: Manifest = JSON.parse(await readFile(join(path, 'package.json'), 'utf8'));
+  const { name, version, license } = await manifestOf(folder);
   const texts = (await readdir(path)).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
   const contents = await Promise.all(texts.sort().map((file) => readFile(join(path, file), 'utf8')));
   return [`${name} ${version} (${license})`, ...contents].join('\n\n');
+}
+
+async function manifestOf(folder: string): Promise<Manifest> {
+  const manifest: Manifest = JSON.parse(await readFile(join(checkout, folder, 'package.json'), 'utf8'));
+  return manifest;
 }
 
 interface Manifest {

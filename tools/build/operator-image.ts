@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { bundleOperator } from './bundle.ts';
 import type { ImageFile, ImageSettings } from './oci.ts';
 
-/** What the bundler makes (relative to its output folder) and where that lies in the image. `agent` is a folder. */
+/** What the bundler makes (relative to its output folder) and where that lies in the image. `agent` and `packages` are folders. */
 export const applicationFiles: readonly { readonly built: string; readonly path: string }[] = [
   { built: 'main.js', path: '/app/main.js' },
   { built: 'access-kubeconfig.js', path: '/app/access-kubeconfig.js' },
@@ -14,6 +14,7 @@ export const applicationFiles: readonly { readonly built: string; readonly path:
   { built: 'agent.js', path: '/app/agent.js' },
   { built: 'agent', path: '/app/agent' },
   { built: 'LICENSES.txt', path: '/app/LICENSES.txt' },
+  { built: 'packages', path: '/app/packages' },
 ];
 
 /** Where the public base has Node; the image that we build without a registry puts it at the same place. */
@@ -46,9 +47,9 @@ export async function withApplication<T>(
   }
 }
 
-/** A file, or all files of a folder. */
+/** A file, or all files below a folder. */
 async function copies(source: string, path: string): Promise<ImageFile[]> {
   if ((await stat(source)).isFile()) return [{ path, from: { file: source } }];
   const names = (await readdir(source)).sort();
-  return names.map((name) => ({ path: `${path}/${name}`, from: { file: join(source, name) } }));
+  return (await Promise.all(names.map((name) => copies(join(source, name), `${path}/${name}`)))).flat();
 }

@@ -31,6 +31,8 @@ export async function earlierVersion(
   const image = `etcdoperator.dev/etcd-operator:${release}`;
   const operator = await writeOperator(image, async (target) => {
     await cp(join(folder, 'bundle'), target, { recursive: true });
+    // Earlier bundles lack this folder.
+    await mkdir(join(target, 'packages'), { recursive: true });
     return [];
   });
   return { image, archives: [operator, join(folder, 'etcd.tar')], manifests: join(folder, 'manifests') };

@@ -1,6 +1,6 @@
 // The bundle for the operator's image, made of a small entry that uses what is hard to bundle.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -16,13 +16,18 @@ describe('the bundle', () => {
     const entry = fileURLToPath(new URL('fixtures/bundle-entry.ts', import.meta.url));
     const output = mkdtempSync(join(tmpdir(), 'bundle-test-'));
     try {
-      await bundleOperator(output, entry);
+      const packages = await bundleOperator(output, entry);
       const line = execFileSync(process.execPath, [join(output, 'main.js')], { cwd: output, encoding: 'utf8' });
       expect(JSON.parse(line)).toMatchObject({ msg: 'hello', name: 'VeryOwnError', gauge: 'function' });
       for (const { built } of applicationFiles) expect(statSync(join(output, built)).size).toBeGreaterThan(0);
       const licences = readFileSync(join(output, 'LICENSES.txt'), 'utf8');
       expect(licences).toContain('Apache License');
       expect(licences).toMatch(/^pino \d+\.\d+\.\d+ \(MIT\)$/m);
+      // Scanners find each bundled package.
+      const manifests = globSync('packages/**/package.json', { cwd: output });
+      expect(manifests.sort()).toEqual(packages.map((folder) => `packages/${folder}/package.json`).sort());
+      const pino: unknown = JSON.parse(readFileSync(join(output, 'packages/node_modules/pino/package.json'), 'utf8'));
+      expect(pino).toEqual({ name: 'pino', version: /^pino (\S+) /m.exec(licences)?.[1], license: 'MIT' });
       expect(answerOfAgent(output, deletion)).toEqual({ ok: true });
       // The library for certificates is a file of its own, too.
       expect(answerOfAgent(output, copyIn(output))).toMatchObject({ ok: true });
