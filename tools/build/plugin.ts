@@ -33,13 +33,13 @@ export type PlatformName = keyof typeof platforms;
 
 export const isPlatform = (name: string): name is PlatformName => Object.hasOwn(platforms, name);
 
-const names = Object.keys(platforms).filter(isPlatform);
+export const platformNames = Object.keys(platforms).filter(isPlatform);
 
 /** Writes `kubectl-etcdc-<platform>.tar.gz` for each platform into the folder. Resolves to the names of the files. */
 export async function releasePlugin(
   folder: string,
   report: Report,
-  only: readonly PlatformName[] = names,
+  only: readonly PlatformName[] = platformNames,
 ): Promise<string[]> {
   await mkdir(folder, { recursive: true });
   const written: string[] = [];
@@ -61,20 +61,26 @@ export async function releasePlugin(
 /** Where this process runs. Throws if the plugin is not built for that. */
 export function ownPlatform(): PlatformName {
   const isOwn = (name: PlatformName) => platforms[name].os === process.platform && platforms[name].cpu === process.arch;
-  const own = names.find(isOwn);
+  const own = platformNames.find(isOwn);
   if (own === undefined) throw new Error(`there is no plugin for ${process.platform} ${process.arch}`);
   return own;
 }
 
 /** Writes what a user of this platform puts into a folder of the PATH. */
 export async function buildPlugin(name: PlatformName, folder: string): Promise<void> {
-  const { os, cpu, node } = platforms[name];
+  const { os, cpu } = platforms[name];
   const packages = await pinnedPackages('plugin', { os, cpu });
-  const program = join(packages, node);
+  const program = await nodeProgram(name);
   const { code, used } = await bundle();
   await (os === 'darwin' ? besideNode(folder, program, code) : insideNode(folder, program, code, packages));
   await writeFile(join(folder, 'LICENSES.txt'), await licencesOf([...used, await licenceOfNode()]));
   if (os !== 'win32') await writeScript(join(folder, 'kubectl_complete-etcdc'), 'exec kubectl-etcdc __complete "$@"');
+}
+
+/** The path of the pinned Node for this platform. */
+export async function nodeProgram(name: PlatformName): Promise<string> {
+  const { os, cpu, node } = platforms[name];
+  return join(await pinnedPackages('plugin', { os, cpu }), node);
 }
 
 /** The packages of some platforms do not have its text. */
@@ -107,10 +113,8 @@ const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 async function insideNode(folder: string, node: string, code: Uint8Array, packages: string): Promise<void> {
   const work = await mkdtemp(join(tmpdir(), 'sea-'));
   try {
-    const [main, output, config] = [join(work, 'plugin.cjs'), join(work, 'blob'), join(work, 'config.json')];
-    await writeFile(main, code);
-    await writeFile(config, JSON.stringify({ main, output, disableExperimentalSEAWarning: true }));
-    await run(await pinnedNode(), ['--experimental-sea-config', config]);
+    // Node reads only a script that the same version of Node has prepared, and the Node that runs us can be any.
+    const output = await writeSeaBlob(await nodeProgram(ownPlatform()), code, work);
     const program = join(folder, `kubectl-etcdc${extname(node)}`);
     await copyFile(node, program);
     await chmod(program, 0o755);
@@ -127,10 +131,13 @@ async function insideNode(folder: string, node: string, code: Uint8Array, packag
   }
 }
 
-/** Node reads only a script that the same version of Node has prepared, and the Node that runs us can be any. */
-async function pinnedNode(): Promise<string> {
-  const { os, cpu, node } = platforms[ownPlatform()];
-  return join(await pinnedPackages('plugin', { os, cpu }), node);
+/** Resolves to the path of the blob. The blob contains the path of the script, so only a relative one is reproducible. */
+export async function writeSeaBlob(node: string, code: Uint8Array, folder: string): Promise<string> {
+  const config = { main: 'plugin.cjs', output: 'blob', disableExperimentalSEAWarning: true };
+  await writeFile(join(folder, 'plugin.cjs'), code);
+  await writeFile(join(folder, 'config.json'), JSON.stringify(config));
+  await run(node, ['--experimental-sea-config', 'config.json'], { cwd: folder });
+  return join(folder, config.output);
 }
 
 /** macOS refuses a program that was changed after its signature. So Node stays as it is, and a script starts it. */
@@ -153,14 +160,15 @@ export const writeScript = (path: string, text: string): Promise<void> =>
 
 const run = promisify(execFile);
 
-async function entriesIn(folder: string): Promise<readonly TarEntry[]> {
+/** The modes do not depend on the umask. */
+export async function entriesIn(folder: string): Promise<readonly TarEntry[]> {
   const found = await readdir(folder, { recursive: true, withFileTypes: true });
   const files = found.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));
   return withFolders(
     await Promise.all(
       files.map(async (file) => ({
         path: relative(folder, file),
-        mode: (await stat(file)).mode & 0o777,
+        mode: ((await stat(file)).mode & 0o100) === 0 ? 0o644 : 0o755,
         content: { file: [await readFile(file)] },
       })),
     ),
