@@ -293,6 +293,10 @@ Options
   --push REGISTRY     where to push, for example registry.example.com/team. The image gets the name
                       REGISTRY/etcd-operator, and the charts are in REGISTRY/charts. The
                       credentials are those of \`docker login\`
+  --stage REGISTRY    build the same as --push, but keep the image and the charts in dist/staged.
+                      \`node tools/release/push-staged.ts dist REGISTRY\` pushes them later
+  --verify            first check that the default images of etcd are published, and that the Node
+                      in the plugin is the one from nodejs.org
   --base IMAGE        another base image than the one in the Dockerfile, for example from a mirror.
                       This can also be a folder with an OCI layout
   --plain-http        use http for registries. For localhost, the command always does

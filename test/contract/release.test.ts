@@ -7,15 +7,17 @@
 import { execFile } from 'node:child_process';
 import { createServer } from 'node:http';
 import { once } from 'node:events';
-import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { operatorVersion } from '../../src/version.ts';
 import { binaries, type Binaries } from '../../tools/build/binaries.ts';
+import { blobPath, contentOf } from '../../tools/build/oci.ts';
+import { publish } from '../../tools/release/publish.ts';
 import { Repository } from '../../tools/release/registry.ts';
-import { makeRelease } from '../../tools/release/release.ts';
+import { makeRelease, type ReleaseOptions } from '../../tools/release/release.ts';
 import { startApiserver } from '../support/apiserver.ts';
 import { documents } from '../support/install-objects.ts';
 import { smallBase, startRegistry, user } from '../support/registry.ts';
@@ -38,10 +40,10 @@ const repository = (name: string, credentials: object = user) =>
 /** The plugin has its own tests, and takes a minute to build. */
 const writePlugin = (to: string) => writeFile(join(to, 'plugin'), 'the plugin');
 
-const release = (name: string) => {
+const release = (name: string, more: Partial<ReleaseOptions> = {}, plugin = writePlugin) => {
   const from = { push: `${registry.name}/team`, base: `${registry.name}/base@${base.index.digest}` };
-  const options = { ...from, github: 'team/etcd-operator' };
-  return makeRelease(join(folder, name), options, writePlugin);
+  const options = { ...from, github: 'team/etcd-operator', ...more };
+  return makeRelease(join(folder, name), options, plugin);
 };
 
 beforeAll(async () => {
@@ -160,6 +162,66 @@ test('without --push, the archives have an image that no registry has', async ()
     expect(JSON.parse(stdout)).toMatchObject([{ RepoTags: [`localhost/etcd-operator:${operatorVersion}`] }]);
   }
 }, 60_000);
+
+const tagIn = (name: string) => repository(name).manifest(operatorVersion);
+
+test('nothing is pushed if the plugin cannot be built', async () => {
+  const failing = () => Promise.reject(new Error('no plugin'));
+  await expect(release('failed', { push: `${registry.name}/failed` }, failing)).rejects.toThrow('no plugin');
+  await expect(tagIn('failed/etcd-operator')).rejects.toThrow('404');
+});
+
+test('the image gets no tag if the upload of a chart fails', async () => {
+  const artifacts = base.images;
+  const names = [`${registry.name}/partial/etcd-operator`, `${registry.name}/partial/no..such..name`];
+  const publications = names.map((name) => ({ name, root: base.index, artifacts }));
+  await expect(publish(publications, false, () => undefined)).rejects.toThrow('no..such..name');
+  await expect(tagIn('partial/etcd-operator')).rejects.toThrow('404');
+});
+
+describe('a staged release', () => {
+  const place = () => `${registry.name}/staged`;
+  /** From a checkout without node_modules. */
+  const push = (name: string, to: string) =>
+    run(process.execPath, ['tools/release/push-staged.ts', join(folder, name), to], {
+      cwd: join(folder, 'checkout'),
+      env: { DOCKER_CONFIG: join(folder, 'docker') },
+    });
+
+  beforeAll(async () => {
+    for (const path of ['package.json', 'src', 'tools'])
+      await cp(path, join(folder, 'checkout', path), { recursive: true });
+    await release('staged', { push: place(), stage: true });
+  }, 300_000);
+
+  test('is not pushed to another registry than the one that its files name', async () => {
+    await expect(push('staged', `${registry.name}/other`)).rejects.toThrow('is not that of a release for');
+  });
+
+  test('is not pushed if a chart is damaged', async () => {
+    await cp(join(folder, 'staged'), join(folder, 'damaged'), { recursive: true });
+    const chart = contentOf('', [await readFile(join(folder, `damaged/etcd-operator-crds-${operatorVersion}.tgz`))]);
+    await writeFile(join(folder, 'damaged/staged', blobPath(chart)), 'other');
+    await expect(push('damaged', place())).rejects.toThrow(`the content of ${chart.digest} has the digest`);
+    await expect(tagIn('staged/etcd-operator')).rejects.toThrow('404');
+  });
+
+  test('is pushed without any npm package, with the digests that its files name', async () => {
+    await push('staged', place());
+    const names = ['etcd-operator', 'charts/etcd-operator', 'charts/etcd-operator-crds'];
+    const lines = await Promise.all(
+      names.map(async (name) => `${place()}/${name}@${(await tagIn(`staged/${name}`)).digest}\n`),
+    );
+    expect(await readFile(join(folder, 'staged/digests.txt'), 'utf8')).toBe(lines.join(''));
+    expect((await tagIn('staged/etcd-operator')).digest).toBe(digestOf('team/etcd-operator'));
+  });
+
+  test('has the archive that the workflow starts', async () => {
+    const archive = join(folder, `staged/staged/etcd-operator-${operatorVersion}-image-amd64.tar`);
+    const { stdout } = await run('tar', ['--extract', '--to-stdout', '--file', archive, 'manifest.json']);
+    expect(JSON.parse(stdout)).toMatchObject([{ RepoTags: [`${place()}/etcd-operator:${operatorVersion}`] }]);
+  });
+});
 
 describe('a registry', () => {
   test('that wants a password refuses a wrong one, and the error does not have it', async () => {

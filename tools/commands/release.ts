@@ -1,13 +1,20 @@
 // The program behind `npm run release`: makes the files of a release in dist/, and pushes image and chart where a registry is named.
 import { join } from 'node:path';
+import { publicRepository } from '../../src/etcd/versions.ts';
 import { checkout } from '../build/catalog.mjs';
 import { releasePlugin } from '../build/plugin.ts';
 import { baseOfDockerfile } from '../release/base.ts';
-import { parseReleaseOptions } from '../release/options.ts';
-import { makeRelease, type ReleaseOptions } from '../release/release.ts';
+import { verifyEtcdImages } from '../release/etcd-images.ts';
+import { verifyPluginNodes } from '../release/official-node.ts';
+import { parseReleaseOptions, type CommandOptions } from '../release/options.ts';
+import { makeRelease } from '../release/release.ts';
 
 const options = understood(process.argv.slice(2), await baseOfDockerfile());
 try {
+  if (options.verify === true) {
+    await verifyEtcdImages(publicRepository, console.log);
+    if (options.noPlugin !== true) await verifyPluginNodes(console.log);
+  }
   const writePlugin = (folder: string) => releasePlugin(folder, console.log);
   const pushed = await makeRelease(join(checkout, 'dist'), options, writePlugin, console.log);
   for (const name of pushed) console.log(`pushed ${name}`);
@@ -17,7 +24,7 @@ try {
   process.exitCode = 1;
 }
 
-function understood(args: readonly string[], base: string): ReleaseOptions {
+function understood(args: readonly string[], base: string): CommandOptions {
   try {
     return parseReleaseOptions(args, base);
   } catch (error) {

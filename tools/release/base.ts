@@ -52,7 +52,7 @@ export async function openBase(text: string, plainHttp = false): Promise<Base> {
 }
 
 /** Made for example by `skopeo copy --all docker://IMAGE oci:FOLDER`. */
-function layout(folder: string): Source {
+export function layout(folder: string): Source {
   const blob: Source['blob'] = async ({ mediaType, digest }) =>
     checked(contentOf(mediaType, [await readFile(join(folder, blobPath({ digest })))]), digest);
   return { blob, manifest: (digest) => blob({ mediaType: '', digest }) };

@@ -1,10 +1,13 @@
 // The options of `npm run release`.
 import { parseArgs } from 'node:util';
 import { ownArchitecture } from './images.ts';
+import { readReference } from './reference.ts';
 import type { ReleaseOptions } from './release.ts';
 
 const options = {
   push: { type: 'string' },
+  stage: { type: 'string' },
+  verify: { type: 'boolean' },
   base: { type: 'string' },
   'plain-http': { type: 'boolean' },
   github: { type: 'string' },
@@ -12,20 +15,34 @@ const options = {
   'no-plugin': { type: 'boolean' },
 } as const;
 
+export interface CommandOptions extends ReleaseOptions {
+  /** First checks what the release takes from others. */
+  readonly verify?: boolean | undefined;
+}
+
 /** Throws with a sentence for what it does not understand. */
-export function parseReleaseOptions(args: readonly string[], usualBase: string): ReleaseOptions {
+export function parseReleaseOptions(args: readonly string[], usualBase: string): CommandOptions {
   const { values } = parseArgs({ args: [...args], options });
-  const { push, base = usualBase, github, local } = values;
+  const { push, stage, base = usualBase, github, local, verify } = values;
   if (github !== undefined && !/^[\w.-]+\/[\w.-]+$/.test(github))
     throw new Error(`--github is OWNER/NAME, not ${github}`);
-  if (local === true && push !== undefined)
-    throw new Error('--local builds for one processor, so it cannot push. To leave out the plugin, use --no-plugin');
+  if ([push, stage, local].filter((given) => given !== undefined).length > 1)
+    throw new Error('Give only one of --push, --stage and --local. To leave out the plugin, use --no-plugin');
   return {
-    push: push?.replace(/\/$/, ''),
+    push: registryOf(push ?? stage),
+    stage: stage === undefined ? undefined : true,
     base,
     plainHttp: values['plain-http'],
     github,
     architectures: local === true ? [ownArchitecture] : undefined,
     noPlugin: local ?? values['no-plugin'],
+    verify,
   };
+}
+
+/** The push comes last, so a wrong name is refused here, before the build. */
+function registryOf(text: string | undefined): string | undefined {
+  const registry = text?.replace(/\/$/, '');
+  if (registry !== undefined) readReference(`${registry}/etcd-operator`);
+  return registry;
 }

@@ -4,20 +4,21 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { operatorVersion } from '../../src/version.ts';
 import type { Report } from '../build/binaries.ts';
-import { archiveOf, type Artifact } from '../build/oci.ts';
+import { archiveOf } from '../build/oci.ts';
 import { operatorObjects, withImages, yamlOf } from '../install.ts';
 import { openBase } from './base.ts';
 import { packagedChart, packagedCRDs, type ReleasedImage } from './chart.ts';
-import { credentialsFor } from './credentials.ts';
 import { allArchitectures, releaseImages, type Images } from './images.ts';
 import { krewManifest } from './krew.ts';
-import { readReference } from './reference.ts';
-import { Repository } from './registry.ts';
+import { nameWithDigest, publish, type Publication } from './publish.ts';
 import { billOfMaterials } from './sbom.ts';
+import { stagedFolder, writeStaged } from './staged.ts';
 
 export interface ReleaseOptions {
   /** A registry with an optional path, such as registry.example.com/team. Absent: the image goes into archives. */
   readonly push?: string | undefined;
+  /** Builds for the registry of `push`, and leaves the push to push-staged.ts. */
+  readonly stage?: boolean | undefined;
   /** The image under ours: its name in a registry, or a folder with an OCI layout. */
   readonly base: string;
   readonly plainHttp?: boolean | undefined;
@@ -28,7 +29,12 @@ export interface ReleaseOptions {
   readonly noPlugin?: boolean | undefined;
 }
 
-/** Replaces the folder. `writePlugin` adds the archives of the kubectl plugin. Resolves to what was pushed, by digest. */
+type Files = Readonly<Record<string, string | readonly Buffer[]>>;
+
+/**
+ * Replaces the folder, and pushes only when all files are built. `writePlugin` adds the archives of the kubectl plugin.
+ * Resolves to what was pushed, by digest.
+ */
 export async function makeRelease(
   folder: string,
   options: ReleaseOptions,
@@ -37,34 +43,60 @@ export async function makeRelease(
 ): Promise<readonly string[]> {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
+  const { files, imageArchives, publications } = await build(options, report);
+  const names = publications.map(nameWithDigest);
+  const ofImage = options.push === undefined ? imageArchives : { 'digests.txt': linesOf(names) };
+  await writeFiles(folder, { ...files, ...ofImage });
+  if (options.noPlugin !== true) await writePlugin(folder);
+  await writeChecksums(folder, options);
+  if (options.push === undefined) return [];
+  if (options.stage === true) {
+    await writeStaged(folder, publications);
+    // With these, the image can be started before the push.
+    await writeFiles(stagedFolder(folder), imageArchives);
+    return [];
+  }
+  await publish(publications, options.plainHttp === true, report);
+  return names;
+}
+
+/** Everything except the plugin, in memory. */
+async function build(
+  options: ReleaseOptions,
+  report: Report,
+): Promise<{ files: Files; imageArchives: Files; publications: readonly Publication[] }> {
   report(`reading the base image ${options.base}`);
   const base = await openBase(options.base, options.plainHttp);
   const images = await releaseImages(base, options.architectures ?? allArchitectures, report);
-  // No registry on the internet has this name, so a node without the image never gets a foreign one.
-  const repository = `${options.push ?? 'localhost'}/etcd-operator`;
-  const image = { repository, digest: options.push && images.index.digest };
-  const charts = new Map([
-    ['etcd-operator', await packagedChart(image, options.github)],
-    ['etcd-operator-crds', await packagedCRDs(options.github)],
-  ]);
-  const pushed = options.push === undefined ? [] : await push(options.push, images, charts, options);
-
-  report('writing the charts, install.yaml and the bill of materials');
-  const files: Readonly<Record<string, string | readonly Buffer[]>> = {
-    ...(options.push === undefined ? archives(images, image) : { 'digests.txt': linesOf(pushed) }),
+  report('building the charts, install.yaml and the bill of materials');
+  // No registry on the internet has the name localhost, so a node without the image never gets a foreign one.
+  const registry = options.push ?? 'localhost';
+  const image = { repository: `${registry}/etcd-operator`, digest: options.push && images.index.digest };
+  const charts = Object.entries({
+    'etcd-operator': await packagedChart(image, options.github),
+    'etcd-operator-crds': await packagedCRDs(options.github),
+  });
+  const files = {
     ...Object.fromEntries(
-      [...charts].map(([name, { layers }]) => [
-        `${name}-${operatorVersion}.tgz`,
-        layers.flatMap(({ pieces }) => pieces),
-      ]),
+      charts.map(([name, { layers }]) => [`${name}-${operatorVersion}.tgz`, layers.flatMap(({ pieces }) => pieces)]),
     ),
     'install.yaml': await installation(image),
     'sbom.cdx.json': JSON.stringify(await billOfMaterials(images.packages, base), undefined, 2),
   };
+  const publications = [
+    { name: image.repository, root: images.index, artifacts: images.images.map((one) => one.image) },
+    // Helm takes the last part of the name for the name of the chart, so the chart needs another path.
+    ...charts.map(([name, chart]) => ({
+      name: `${registry}/charts/${name}`,
+      root: chart.manifest,
+      artifacts: [chart],
+    })),
+  ];
+  return { files, imageArchives: archives(images, image), publications };
+}
+
+async function writeFiles(folder: string, files: Files): Promise<void> {
   for (const [file, content] of Object.entries(files)) await writeFile(join(folder, file), content);
-  if (options.noPlugin !== true) await writePlugin(folder);
-  await writeChecksums(folder, options);
-  return pushed;
 }
 
 /** Also writes the manifest for krew, which has the checksums of the plugin. */
@@ -81,7 +113,7 @@ async function writeChecksums(folder: string, options: ReleaseOptions): Promise<
 }
 
 /** For nodes without a registry. Each has the image for one processor, because Docker reads only such archives. */
-function archives({ images }: Images, { repository }: ReleasedImage): Record<string, readonly Buffer[]> {
+function archives({ images }: Images, { repository }: ReleasedImage): Files {
   const name = `${repository}:${operatorVersion}`;
   return Object.fromEntries(
     images.map(({ platform, image }) => [
@@ -89,29 +121,6 @@ function archives({ images }: Images, { repository }: ReleasedImage): Record<str
       archiveOf(image, name),
     ]),
   );
-}
-
-async function push(
-  place: string,
-  { index, images }: Images,
-  charts: ReadonlyMap<string, Artifact>,
-  { plainHttp = false }: ReleaseOptions,
-): Promise<readonly string[]> {
-  const open = async (name: string) => {
-    const reference = readReference(`${place}/${name}`);
-    const credentials = await credentialsFor(reference.registry);
-    return new Repository(reference, { access: 'pull,push', plainHttp, credentials });
-  };
-  const repository = await open('etcd-operator');
-  for (const { image } of images) await repository.push(image);
-  await repository.pushManifest(index, operatorVersion);
-  // Helm takes the last part of the name for the name of the chart, so the chart needs another path.
-  for (const [name, chart] of charts) await (await open(`charts/${name}`)).push(chart, operatorVersion);
-  // The release workflow reads the lines in this order.
-  return [
-    `${place}/etcd-operator@${index.digest}`,
-    ...[...charts].map(([name, { manifest }]) => `${place}/charts/${name}@${manifest.digest}`),
-  ];
 }
 
 /** Everything that `kubectl apply -k manifests` creates, in one file. */

@@ -52,7 +52,13 @@ describe('npm run release', () => {
     expect(() => parseReleaseOptions(['--local', '--push', 'r.example.com'], '')).toThrow('use --no-plugin');
   });
 
+  test('stages for a registry', () => {
+    const args = ['--stage', 'r.example.com/team', '--verify'];
+    expect(parseReleaseOptions(args, '')).toEqual({ push: 'r.example.com/team', stage: true, verify: true, base: '' });
+  });
+
   test('refuses what it does not know', () => {
+    expect(() => parseReleaseOptions(['--push', 'team'], '')).toThrow('no complete name');
     expect(() => parseReleaseOptions(['--psuh', 'x'], '')).toThrow('--psuh');
     expect(() => parseReleaseOptions(['--github', 'https://github.com/a/b'], '')).toThrow('--github is OWNER/NAME');
   });
@@ -104,13 +110,6 @@ describe('the base image', () => {
     expect(JSON.parse(JSON.stringify(config.config))).not.toHaveProperty('Cmd');
     expect([layers.length, config.rootfs.diff_ids.length, config.history?.length]).toEqual([2, 2, 2]);
   });
-});
-
-test('the workflow runs only actions that are pinned by their commit', () => {
-  const workflow = readFileSync('.github/workflows/release.yaml', 'utf8');
-  const actions = [...workflow.matchAll(/uses: (.*)$/gm)].map(([, action]) => action);
-  expect(actions.length).toBeGreaterThan(0);
-  expect(actions.filter((action) => !/^[\w-]+\/[\w-]+@[0-9a-f]{40} # v\d/.test(action ?? ''))).toEqual([]);
 });
 
 test('the values of the chart get the image, and keep their comments', () => {

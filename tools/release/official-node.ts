@@ -1,0 +1,76 @@
+// Checks that the Node in the plugin, which comes from a third party's npm packages, is the one that Node publishes.
+import { createHash } from 'node:crypto';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import type { Report } from '../build/binaries.ts';
+import { checkout } from '../build/catalog.mjs';
+import { nodeProgram, platformNames, platforms, type PlatformName } from '../build/plugin.ts';
+import { exec } from '../cluster/exec.ts';
+import { messageOf } from './pull.ts';
+
+/** A file that Node publishes: an archive with the program, or the program itself. */
+export interface OfficialFile {
+  /** Relative to the download site. */
+  readonly path: string;
+  readonly sha256: string;
+}
+
+const checksumsFile = 'tools/plugin/node-checksums.txt';
+
+export async function verifyPluginNodes(report: Report): Promise<void> {
+  for (const name of platformNames) {
+    const official = await officialFile(name);
+    report(`verifying Node for ${name} against ${official.path}`);
+    await verifyNode(await nodeProgram(name), official, 'https://nodejs.org/dist');
+  }
+}
+
+/** For the version that tools/plugin pins. Throws if its checksum is not pinned. */
+export async function officialFile(name: PlatformName): Promise<OfficialFile> {
+  const { os, cpu, node } = platforms[name];
+  const { optionalDependencies }: { optionalDependencies: Readonly<Record<string, string>> } = JSON.parse(
+    await readFile(join(checkout, 'tools/plugin/package.json'), 'utf8'),
+  );
+  const version = `v${optionalDependencies[node.split('/')[0] ?? ''] ?? ''}`;
+  const path = `${version}/${os === 'win32' ? `win-${cpu}/node.exe` : `node-${version}-${os}-${cpu}.tar.gz`}`;
+  const lines = (await readFile(join(checkout, checksumsFile), 'utf8')).split('\n');
+  const sha256 = lines.map((line) => line.split('  ')).find(([, file]) => file === path)?.[0];
+  if (sha256 === undefined)
+    throw new Error(`${checksumsFile} lacks ${path}: copy it from https://nodejs.org/dist/${version}/SHASUMS256.txt`);
+  return { path, sha256 };
+}
+
+/** Throws if the program differs from the official one. It is never run. */
+export async function verifyNode(program: string, official: OfficialFile, site: string): Promise<void> {
+  const expected = official.path.endsWith('.tar.gz') ? await checksumInArchive(official, site) : official.sha256;
+  if (sha256Of(await readFile(program)) !== expected)
+    throw new Error(`${program} differs from the Node of ${site}/${official.path}. Do not release this plugin`);
+}
+
+/** For Linux and macOS, Node publishes only the checksum of the archive. */
+async function checksumInArchive({ path, sha256 }: OfficialFile, site: string): Promise<string> {
+  const archive = await download(`${site}/${path}`);
+  if (sha256Of(archive) !== sha256) throw new Error(`${site}/${path} does not have the checksum in ${checksumsFile}`);
+  const work = await mkdtemp(join(tmpdir(), 'official-node-'));
+  try {
+    const member = `${basename(path, '.tar.gz')}/bin/node`;
+    await writeFile(join(work, 'node.tar.gz'), archive);
+    await exec('tar', ['-xzf', 'node.tar.gz', member], { cwd: work });
+    return sha256Of(await readFile(join(work, member)));
+  } finally {
+    await rm(work, { recursive: true });
+  }
+}
+
+async function download(url: string): Promise<Buffer> {
+  const answer = await fetch(url).catch((error: unknown) => {
+    throw new Error(`GET ${url}: ${messageOf(error instanceof Error ? (error.cause ?? error) : error)}`, {
+      cause: error,
+    });
+  });
+  if (!answer.ok) throw new Error(`GET ${url}: ${answer.status} ${answer.statusText}`);
+  return Buffer.from(await answer.arrayBuffer());
+}
+
+const sha256Of = (content: Buffer): string => createHash('sha256').update(content).digest('hex');
