@@ -1,4 +1,5 @@
 # Makes a release of each tag vX.Y.Z: docs/releases.md says how.
+# Jobs that install npm packages can only read. Jobs that can write or sign install none.
 name: release
 on:
   push:
@@ -7,8 +8,66 @@ on:
 permissions: {}
 
 jobs:
-  release:
+  # Its own job, so that packages for tests cannot change what the build makes.
+  check:
     runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - name: The tag is the version of the sources, and the changelog has this version
+        run: |
+          test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
+          grep --line-regexp "## ${GITHUB_REF_NAME#v}" CHANGELOG.md
+      - run: npm ci --ignore-scripts
+      - run: npm run check
+
+  build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm ci --ignore-scripts
+
+      - name: Verify the images of etcd and the Node of the plugin, and build
+        run: npm run release -- --verify --stage "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" --github "$GITHUB_REPOSITORY"
+
+      # The tests use another Node than the base image. Node 24.17 and 24.18 reject certificates for IPv6 addresses,
+      # so they cannot reach the API server of an IPv6 cluster.
+      - name: The image starts, and its Node accepts certificates for IPv6 addresses
+        run: |
+          image="ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/etcd-operator:${GITHUB_REF_NAME#v}"
+          docker load --input dist/staged/etcd-operator-*-image-amd64.tar
+          docker run --rm --pull never --network none --read-only "$image" --version
+          docker run --rm --pull never --network none --entrypoint /nodejs/bin/node "$image" --eval \
+            'assert.ifError(tls.checkServerIdentity("fd00::1", { subject: {}, subjectaltname: "IP Address:fd00::1" }))'
+          rm dist/staged/*.tar
+
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: release
+          path: dist
+          if-no-files-found: error
+
+  publish:
+    needs: [check, build]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
     permissions:
       contents: write # the release itself
       packages: write # the image and the charts
@@ -21,22 +80,26 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
+          package-manager-cache: false
       - uses: sigstore/cosign-installer@6f9f17788090df1f26f669e9d70d6ae9567deba6 # v4.1.2
-
-      - name: The tag is the version of the sources, and the changelog has this version
-        run: |
-          test "$GITHUB_REF_NAME" = "v$(node --print 'require("./package.json").version')"
-          grep --line-regexp "## ${GITHUB_REF_NAME#v}" CHANGELOG.md
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: release
+          path: dist
+      - name: The files have their checksums
+        working-directory: dist
+        run: sha256sum --check --strict SHA256SUMS
 
       - name: Log in to the registry
         env:
           TOKEN: ${{ github.token }}
         run: cosign login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
 
-      - name: Build, and push the image and the charts
+      - name: Push the image and the charts
         id: pushed
         run: |
-          npm run release -- --push "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" --github "$GITHUB_REPOSITORY"
+          node tools/release/push-staged.ts dist "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}"
+          rm --recursive dist/staged
           {
             IFS=@ read -r name digest && echo "image=$name" && echo "image-digest=$digest"
             IFS=@ read -r name digest && echo "chart=$name" && echo "chart-digest=$digest"
@@ -82,17 +145,13 @@ jobs:
             gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --title "$GITHUB_REF_NAME" --notes-file -
 
   # The documents of the newest release, on GitHub Pages if the repository has them.
-  documents:
-    needs: release
+  build-documents:
+    needs: publish
     if: github.event.repository.has_pages
     runs-on: ubuntu-24.04
+    timeout-minutes: 30
     permissions:
       contents: read
-      pages: write
-      id-token: write # proves to GitHub Pages where the files come from
-    environment:
-      name: github-pages
-      url: ${{ steps.published.outputs.page_url }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -100,9 +159,22 @@ jobs:
       - uses: actions/setup-node@53b83947a5a98c8d113130e565377fae1a50d02f # v6.3.0
         with:
           node-version: 24
+          package-manager-cache: false
       - run: npm run docs
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: dist/docs
+
+  publish-documents:
+    needs: build-documents
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      pages: write
+      id-token: write # proves to GitHub Pages where the files come from
+    environment:
+      name: github-pages
+      url: ${{ steps.published.outputs.page_url }}
+    steps:
       - uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0
         id: published

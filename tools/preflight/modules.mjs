@@ -19,7 +19,8 @@ export function installModules() {
   if (modulesInstalled()) return;
   console.error('installing the npm packages of package-lock.json');
   const [program, ...first] = npmCommand();
-  const { status, error } = spawnSync(program, [...first, 'ci', '--loglevel=error', ...here], {
+  // No package needs its install script, so none gets to run one.
+  const { status, error } = spawnSync(program, [...first, 'ci', '--ignore-scripts', '--loglevel=error', ...here], {
     cwd: checkout,
     stdio: ['ignore', 2, 2],
   });

@@ -1,0 +1,84 @@
+// The rules of the workflows: third-party packages never run with credentials, and nothing unchecked is published.
+import { globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { build } from 'esbuild';
+import { parse } from 'yaml';
+
+interface Job {
+  readonly needs?: string | readonly string[];
+  readonly permissions?: Readonly<Record<string, string>>;
+  readonly steps: readonly { readonly run?: string }[];
+}
+
+interface Workflow {
+  readonly on: Readonly<Record<string, unknown>>;
+  readonly permissions: unknown;
+  readonly jobs: Readonly<Record<string, Job>>;
+}
+
+const files = globSync('.github/workflows/*');
+const read = (file: string): Workflow => parse(readFileSync(file, 'utf8'));
+const scriptOf = ({ steps }: Job): string => steps.map(({ run = '' }) => run).join('\n');
+const canWrite = ({ permissions = {} }: Job): boolean => Object.values(permissions).includes('write');
+
+describe.each(files)('%s', (file) => {
+  const { permissions, jobs } = read(file);
+
+  test('runs only actions that are pinned by their commit', () => {
+    const actions = [...readFileSync(file, 'utf8').matchAll(/uses: (.*)$/gm)].map(([, action = '']) => action);
+    expect(actions.length).toBeGreaterThan(0);
+    expect(actions.filter((action) => !/^[\w-]+\/[\w-]+@[0-9a-f]{40} # v\d/.test(action))).toEqual([]);
+  });
+
+  test('runs no npm and no container in a job that can write or sign', () => {
+    expect(permissions).toEqual({});
+    const isExposed = (job: Job) => canWrite(job) && /\b(npm|npx|docker)\b|start\.mjs/.test(scriptOf(job));
+    expect(Object.entries(jobs).flatMap(([name, job]) => (isExposed(job) ? [name] : []))).toEqual([]);
+  });
+
+  test('runs no install scripts', () => {
+    expect(Object.values(jobs).map(scriptOf).join('\n')).not.toMatch(/npm (ci|install)(?! --ignore-scripts)/);
+  });
+});
+
+describe('the job that pushes a release', () => {
+  const { jobs } = read('.github/workflows/release.yaml');
+  const pushing = Object.values(jobs).filter(({ permissions }) => permissions?.['packages'] === 'write');
+  const before = pushing.flatMap(({ needs = [] }) => needs).flatMap((name) => jobs[name] ?? []);
+
+  test.each([
+    ['the checks', /^npm run check$/m],
+    ['a build that verifies the images of etcd and the Node of the plugin', /^npm run release -- --verify --stage /m],
+    ['a start of the image', /^docker run .* --version$/m],
+    ['a check of IPv6 certificates with the Node of the image', /^docker run .*\n.*checkServerIdentity\("fd00::1"/m],
+  ])('waits for %s', (_, command) => {
+    expect(before.map(scriptOf).join('\n')).toMatch(command);
+  });
+
+  test('runs only programs that import no npm package', async () => {
+    const entryPoints = pushing.flatMap((job) => scriptOf(job).match(/(?<=\bnode )\S+\.ts/g) ?? []);
+    expect(entryPoints).toEqual(['tools/release/push-staged.ts']);
+    const options = { bundle: true, platform: 'node', format: 'esm', write: false, metafile: true } as const;
+    const { metafile } = await build({ ...options, entryPoints });
+    expect(Object.keys(metafile.inputs).filter((input) => input.includes('node_modules'))).toEqual([]);
+  }, 60_000);
+});
+
+test('a workflow audits the npm packages on a schedule, with those of the agent', () => {
+  const scheduled = files.map(read).filter(({ on }) => 'schedule' in on);
+  expect(scheduled.flatMap(({ jobs }) => Object.values(jobs).map(scriptOf)).join('\n')).toMatch(
+    /npm audit .*--include=dev/,
+  );
+});
+
+test('Dependabot covers each lockfile of npm', () => {
+  const { updates }: { updates: readonly { 'package-ecosystem': string; directories?: readonly string[] }[] } = parse(
+    readFileSync('.github/dependabot.yml', 'utf8'),
+  );
+  const covered = updates.flatMap((update) =>
+    update['package-ecosystem'] === 'npm' ? (update.directories ?? []) : [],
+  );
+  const lockfiles = globSync(['package-lock.json', 'tools/*/package-lock.json']);
+  expect(covered.sort()).toEqual(lockfiles.map((file) => join('/', dirname(file))).sort());
+});
