@@ -812,6 +812,10 @@ test/contract/etcd-takeover.contract.ts:
   - no change of a client gets into a copy, also not while the copy answers reads
   - a new feeder does not lead members whose takeover it has committed
   - no vote of the feeder remains after a takeover
+test/unit/agent/followers.test.ts:
+  - a feeder believes in a takeover only if the member lists fewer votes
+  - a feeder takes no new term on member lists from before the message of a leader
+  - a feeder repeats no headers of a message that it has not accepted
 test/unit/agent/common-log.test.ts:
   - a new feeder refuses a log that ends before the commit index of another member
   - a feeder refuses members with different cluster IDs

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { emptyEntry, removalOf, type Content } from '../../src/agent/replay/entries.ts';
 import type { Feeder } from '../../src/agent/replay/feeder.ts';
-import { PeerPort } from '../../src/agent/replay/peer-port.ts';
+import { encode, PeerPort } from '../../src/agent/replay/peer-port.ts';
 import { finishTakeover } from '../../src/agent/replay/takeover.ts';
 import type { DataHash } from '../../src/etcd/etcd.ts';
 import { MessageType } from '../../src/etcd/gen/raft_pb.ts';
@@ -44,7 +44,7 @@ async function afterFeeder(copy: FedCopy) {
   }
   const { raftIndex: index, header } = await ground.etcd.status(copy.member(0));
   const heard = new Set<bigint>();
-  using port = new PeerPort(copy, ({ from }) => heard.add(from));
+  using port = new PeerPort(copy, ({ from }) => heard.add(from).has(from));
   await port.listen();
   await eventually(ground, () => heard.size === copy.members.length);
   const { members } = await port.members(copy.member(0).peerURL);
@@ -117,10 +117,26 @@ export function takeoverContract(minor: Minor): void {
       const foreign = { ...(await (await authority('other'))('other', [peerName])), authorities: own.authorities };
       const answers = [];
       for (const identity of [own, foreign, await issue('peer', [peerName])]) {
-        using port = new PeerPort({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => undefined);
+        using port = new PeerPort({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => true);
         answers.push(await port.send(copy.ownURLs[0] ?? '', {}).catch(() => 'no connection'));
       }
       expect(answers).toEqual([401, 'no connection', 204]);
+    });
+
+    test('an append at the port of a vote does not stop the feeder while the members have all votes', async () => {
+      await using copy = await restored({ size: 1 });
+      using feeder = await copy.open(1);
+      await feeder.lead();
+      const { header } = await ground.etcd.status(copy.member(0));
+      const body = Buffer.from(
+        encode({ type: MessageType.MSG_APP, from: header.memberID, term: header.raftTerm + 1n }),
+      );
+      const headers = { 'x-etcd-cluster-id': header.clusterID.toString(16) };
+      expect((await fetch(`${copy.ownURLs[0]}/raft`, { method: 'POST', body, headers })).status).toBe(204);
+      expect(feeder.ended).toBeUndefined();
+      await feeder.feed([put('a')]);
+      await feeder.takeOver();
+      await expectOwnCluster(copy, 3n);
     });
 
     test('nothing is committed while one member is away, and nothing is lost or doubled by kills', async () => {

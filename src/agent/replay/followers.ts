@@ -3,7 +3,7 @@
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { votersOf, type Voters } from './common-log.ts';
 import { Follower } from './follower.ts';
-import { LeadError, takenOver } from './lead-error.ts';
+import { LeadError } from './lead-error.ts';
 import { PeerPort, type Outgoing, type PortSettings } from './peer-port.ts';
 
 export interface Leading extends PortSettings {
@@ -21,6 +21,9 @@ export interface Leading extends PortSettings {
 /** A member without a leader and without pre-votes uses up one term a second. */
 const termsOfOne = 1n << 24n;
 
+const isOfLeader = ({ type }: RaftMessage): boolean =>
+  type === MessageType.MSG_APP || type === MessageType.MSG_HEARTBEAT;
+
 export class Followers implements Disposable {
   readonly all: readonly Follower[];
   /** With the lost members. */
@@ -37,6 +40,10 @@ export class Followers implements Disposable {
   /** The highest term that a member is in. */
   #heard = 0n;
   #isLooking = false;
+  /** How often a member has sent what only a leader sends. */
+  #leaderMessages = 0;
+  /** The members that are being asked whether they have taken over. */
+  readonly #verifying = new Set<Follower>();
   #wake = (): void => undefined;
 
   constructor(leading: Leading, hear: (follower: Follower, message: RaftMessage) => void) {
@@ -45,10 +52,15 @@ export class Followers implements Disposable {
     this.#lowest = BigInt(leading.number) * termsOfOne;
     this.port = new PeerPort(leading, (message, clusterID) => {
       const follower = this.all.find(({ id }) => id === message.from);
-      if (follower === undefined || clusterID !== this.voters?.clusterID || this.ended !== undefined) return;
+      if (follower === undefined || clusterID !== this.voters?.clusterID || this.ended !== undefined) return false;
+      if (isOfLeader(message)) {
+        this.#verifyTakeover(follower);
+        return false;
+      }
       this.#hear(follower, message);
       hear(follower, message);
       this.#wake();
+      return true;
     });
     this.all = leading.peerURLs.map((url) => new Follower(url, this.port));
   }
@@ -61,12 +73,13 @@ export class Followers implements Disposable {
 
   /**
    * Resolves to whether all members have answered, and still have all votes. Only then can the feeder take a new term: a member that leads
-   * has removed a vote.
+   * has removed a vote. False also if a leader's message has arrived meanwhile, because the lists can be older than that leader.
    */
   async look(): Promise<boolean> {
+    const leaderMessages = this.#leaderMessages;
     const lists = await Promise.all(this.all.map((follower) => follower.list()));
     const voters = votersOf(lists, this.#leading);
-    if (voters === undefined) return false;
+    if (voters === undefined || this.#leaderMessages !== leaderMessages) return false;
     if (voters.clusterID !== (this.voters ?? voters).clusterID)
       throw new LeadError('WrongMembers', 'The members of the copy have another cluster ID than before.');
     this.voters = voters;
@@ -131,9 +144,23 @@ export class Followers implements Disposable {
     const term = type === MessageType.MSG_PRE_VOTE ? message.term - 1n : message.term;
     if (term > this.#heard) this.#heard = term;
     follower.hear(message, this.#since);
-    if (type === MessageType.MSG_APP || type === MessageType.MSG_HEARTBEAT) this.end(takenOver());
     if (term >= this.#lowest + termsOfOne)
       this.end(new LeadError('Replaced', 'A feeder with a higher number leads the members of the copy.'));
+  }
+
+  /**
+   * Ends the feeder if the member's own list lacks a vote. Its message proves nothing: without peer TLS, anybody can send one.
+   * Until the list arrives, a real leader is safe: its followers reject the feeder's term, and `look` allows no new one. It also repeats its message.
+   */
+  #verifyTakeover(follower: Follower): void {
+    this.#leaderMessages += 1;
+    if (this.#verifying.has(follower)) return;
+    this.#verifying.add(follower);
+    follower
+      .list()
+      .then((list) => votersOf([list], this.#leading))
+      .catch((error: Error) => this.end(error))
+      .finally(() => this.#verifying.delete(follower));
   }
 
   #silence(): LeadError {

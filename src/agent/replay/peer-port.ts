@@ -46,7 +46,8 @@ const mostBytes = 2 ** 20;
 /** A Pod that is gone does not close its connections. */
 const sendingMs = (bytes: number): number => 3_000 + Math.ceil(bytes / 1_000);
 
-type Hear = (message: RaftMessage, clusterID: string) => void;
+/** Returns whether the message is accepted. Only the headers of an accepted message are repeated. */
+type Hear = (message: RaftMessage, clusterID: string) => boolean;
 
 export class PeerPort implements Disposable {
   readonly #settings: PortSettings;
@@ -130,8 +131,8 @@ export class PeerPort implements Disposable {
     const introduction = Object.fromEntries(repeated.map((name) => [name, String(headers[name])]));
     answer.writeHead(204, introduction).end();
     if (body === undefined) return;
-    this.#introduction = introduction;
-    this.#hear(fromBinary(RaftMessageSchema, body), String(headers['x-etcd-cluster-id']));
+    const isAccepted = this.#hear(fromBinary(RaftMessageSchema, body), String(headers['x-etcd-cluster-id']));
+    if (isAccepted) this.#introduction = introduction;
   }
 
   async #request(url: URL, options: http.RequestOptions, body: Buffer): Promise<http.IncomingMessage> {

@@ -18,10 +18,10 @@ test('a port shows a renewed certificate, trusts a new CA, and keeps no large me
   let own = old;
   const heard: bigint[] = [];
   const tls = { identity: async () => own, peerName };
-  using port = new PeerPort({ ownURLs: [url], listenHost: '127.0.0.1', tls }, ({ term }) => heard.push(term));
+  using port = new PeerPort({ ownURLs: [url], listenHost: '127.0.0.1', tls }, ({ term }) => heard.push(term) > 0);
   await port.listen();
   async function send(identity: Identity, term: bigint, bytes = 0) {
-    using peer = new PeerPort({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => undefined);
+    using peer = new PeerPort({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => true);
     return await peer.send(url, { term, entries: [{ data: new Uint8Array(bytes) }] }).catch(() => 'no connection');
   }
   expect([await send(old, 1n), await send(renewed, 2n)]).toEqual([204, 'no connection']);
