@@ -816,6 +816,8 @@ test/unit/agent/followers.test.ts:
   - a feeder believes in a takeover only if the member lists fewer votes
   - a feeder takes no new term on member lists from before the message of a leader
   - a feeder repeats no headers of a message that it has not accepted
+test/unit/cluster/warnings.test.ts:
+  - the status warns while a version of etcd or an open peer port defeats authentication
 test/unit/agent/common-log.test.ts:
   - a new feeder refuses a log that ends before the commit index of another member
   - a feeder refuses members with different cluster IDs

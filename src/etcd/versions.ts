@@ -25,8 +25,6 @@ interface MinorFacts {
   readonly livezFrom: string;
   /** First patch whose tool can skip revisions in a restore. */
   readonly revisionJumpFrom: string;
-  /** First patch that checks the rights of a user for the whole range of a watch without an end (GHSA-xg4h-6gfc-h4m8). Absent: none does. */
-  readonly watchesCheckedFrom?: string;
 }
 
 export const minors: Readonly<Record<Minor, MinorFacts>> = {
@@ -48,7 +46,6 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     livezFrom: '3.5.11',
     revisionJumpFrom: '3.5.10',
     learnersByQuorumFrom: '3.5.30',
-    watchesCheckedFrom: '3.5.33',
   },
   '3.6': {
     newest: '3.6.18',
@@ -59,7 +56,6 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     livezFrom: '3.6.0',
     revisionJumpFrom: '3.6.0',
     learnersByQuorumFrom: '3.6.11',
-    watchesCheckedFrom: '3.6.14',
   },
   '3.7': {
     newest: '3.7.5',
@@ -70,7 +66,6 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
     livezFrom: '3.7.0',
     revisionJumpFrom: '3.7.0',
     learnersByQuorumFrom: '3.7.0',
-    watchesCheckedFrom: '3.7.1',
   },
 };
 
@@ -118,17 +113,6 @@ export function connectionRule(version: string): ConnectionRule {
   const from = minor === undefined ? undefined : minors[minor].learnersByQuorumFrom;
   return from !== undefined && isAtLeast(version, from) ? 'quorum' : 'all';
 }
-
-/** Whether a user of this version can watch keys that no role of this user allows. */
-export function leaksWatches(version: string): boolean {
-  const minor = minorOf(version);
-  if (minor === undefined) return false;
-  const from = minors[minor].watchesCheckedFrom;
-  return from === undefined || !isAtLeast(version, from);
-}
-
-/** Earlier versions check no admin rights between raising the alarm CORRUPT and ending it. No patch of 3.4 has the fix. */
-export const checksRightsWhileCorruptFrom = '3.5.36';
 
 /** Both versions must be X.Y.Z. For any other text the answer is false. */
 export function isAtLeast(version: string, floor: string): boolean {

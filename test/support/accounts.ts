@@ -8,17 +8,17 @@ import { seededPassword } from '../../src/etcd/seeded-password.ts';
 import { orAbsent } from '../../src/kube/absent.ts';
 import { configMaps, secrets } from '../../src/kube/objects.ts';
 import { exampleSpec, type SpecChanges } from '../unit/desired/example.ts';
-import { Certificates, tlsSpec, withCertificates } from './certificates.ts';
+import { Certificates, withCertificates } from './certificates.ts';
 import { authOf } from './fake-auth.ts';
 import { untilSettled } from './loop-end.ts';
 import { at, Ground, Operator } from './loop.ts';
-import { anyMember } from './users.ts';
+import { anyMember, isolating } from './users.ts';
 
 export const delegating = { enabled: true, delegations: [{ namespaces: ['team-*'], prefix: '/apps/{namespace}/' }] };
 
 export async function delegatingCluster(changes: SpecChanges = {}): Promise<Ground> {
   const ground = new Ground();
-  const spec = exampleSpec({ size: 3, tls: tlsSpec('Require', 'Disabled'), auth: delegating, ...changes });
+  const spec = exampleSpec({ size: 3, ...isolating(), auth: delegating, ...changes });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
   await untilSettled(ground, withCertificates(new Operator(ground), new Certificates(ground)));
   return ground;

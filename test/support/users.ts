@@ -1,7 +1,9 @@
 // Users of etcd in tests of the whole loop: their Secrets, and what etcd knows of them.
 import type { EtcdClusterSpec } from '../../src/crd/etcdcluster.ts';
 import type { AuthEntry } from '../../src/etcd/auth.ts';
+import { minors } from '../../src/etcd/versions.ts';
 import { pods, secrets } from '../../src/kube/objects.ts';
+import { tlsSpec } from './certificates.ts';
 import { authOf, passwordsOf } from './fake-auth.ts';
 import { at, type Ground } from './loop.ts';
 
@@ -14,6 +16,9 @@ export const authSpec = (changes: Partial<Auth> = {}): Auth => ({
   users: [{ name: 'app', roles: ['writer'], passwordSecret: { name: 'login', key: 'password' }, certificate: false }],
   ...changes,
 });
+
+/** With this version and TLS, a cluster with authentication has no warning. */
+export const isolating = () => ({ version: minors['3.6'].newest, tls: tlsSpec('Require', 'Require') });
 
 export const entriesOfApp: readonly AuthEntry[] = [
   { kind: 'Role', role: 'writer' },

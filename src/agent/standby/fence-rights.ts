@@ -3,7 +3,8 @@
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import type { AuthEntry } from '../../etcd/auth.ts';
 import { Cluster } from '../../etcd/gen/rpc_pb.ts';
-import { checksRightsWhileCorruptFrom, isAtLeast } from '../../etcd/versions.ts';
+import { isAtLeast } from '../../etcd/versions.ts';
+import { checksRightsWhileCorruptFrom } from '../../etcd/vulnerabilities.ts';
 import { same } from '../../values/same.ts';
 import type { Endpoints } from './endpoints.ts';
 import { corruptAlarms } from './fence.ts';

@@ -24,9 +24,21 @@ export const warningReasons = {
     'The source of a copy has only http, so the feeder sends the password unencrypted.',
     'If the source has https too, set `standby.endpoints.urls` to that. Otherwise change the password after the takeover.',
   ),
+  PeerPortOpen: warning(
+    'Members accept peers without TLS. Despite authentication, everybody who can reach port 2380 can read and write all keys.',
+    'Set `spec.tls.peer.mode` to Require. The warning ends when all members have restarted with https.',
+  ),
+  PermissionsBypassed: warning(
+    'With this version of etcd, a user can read and write all keys: through a nested transaction, or as root after filling the database.',
+    'Set `spec.version` to 3.5.37, 3.6.18 or a newer patch. No patch of 3.4 has all fixes.',
+  ),
+  ReadsLeak: warning(
+    'With this version of etcd, a user who is allowed to read one key can read all keys after that key.',
+    'Set `spec.version` to 3.5.37, 3.6.18 or a newer patch.',
+  ),
   WatchesLeak: warning(
     'With this version of etcd, a user who is allowed to read one key can watch all keys after that key.',
-    'Set `spec.version` to 3.5.33, 3.6.14, 3.7.3 or a newer patch. No patch of 3.4 has the fix.',
+    'Set `spec.version` to 3.5.37, 3.6.18, 3.7.3 or a newer patch. No patch of 3.4 has the fix.',
   ),
   PasswordLineBreak: warning(
     'A password in a Secret ends with a line break. Some clients send the line break and others do not, so only some can log in.',

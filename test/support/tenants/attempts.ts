@@ -1,6 +1,8 @@
 // All that one tenant can try beside another one, with what etcd answers. The same table runs on plain etcd of each minor, and on a cluster
 // of the operator. docs/applications.md lists what etcd does not refuse.
 import type { Minor } from '../../../src/etcd/versions.ts';
+import { isVulnerable, type Vulnerability } from '../../../src/etcd/vulnerabilities.ts';
+import { versions } from '../../../tools/build/catalog.mjs';
 import type { Asked, Etcdctl } from './answer.ts';
 
 export interface Tenant {
@@ -25,8 +27,8 @@ interface Scene {
 interface Attempt extends Asked {
   readonly args: readonly string[];
   readonly answer: RegExp;
-  /** The minors that answer otherwise. */
-  readonly but?: Partial<Record<Minor, RegExp>>;
+  /** The answer of a version with this vulnerability. */
+  readonly but?: readonly [Vulnerability, RegExp];
 }
 
 const denied = /permission denied/;
@@ -86,7 +88,7 @@ const ofRanges = ({ own, other }: Scene): readonly Attempt[] => [
   refused('watch --interactive', {
     input: `watch ${own}a "\\x00" --rev=1\n`,
     until: new RegExp(`denied|${secretOf(other)}`),
-    but: { '3.4': new RegExp(secretOf(other)) },
+    but: ['OpenEndedWatch', new RegExp(secretOf(other))],
   }),
 ];
 
@@ -94,10 +96,10 @@ const ofLeases = ({ own, other, ownLease, otherLease, emptyLease }: Scene): read
   works(`lease timetolive ${ownLease} --keys`, /leased/),
   refused(`put ${other}a x --lease=${ownLease}`),
   refused(`put ${own}c x --lease=${otherLease}`),
-  refused('txn', { ...txn('', `put ${own}c x --lease=${otherLease}`), but: { '3.4': /^SUCCESS/ } }),
+  refused('txn', { ...txn('', `put ${own}c x --lease=${otherLease}`), but: ['PutInTransaction', /^SUCCESS/] }),
   refused(`lease timetolive ${otherLease} --keys`),
-  refused(`lease keep-alive ${otherLease} --once`, { but: { '3.4': /keepalived/ } }),
-  refused('lease list', { but: { '3.4': new RegExp(otherLease) } }),
+  refused(`lease keep-alive ${otherLease} --once`, { but: ['UncheckedCalls', /keepalived/] }),
+  refused('lease list', { but: ['UncheckedCalls', new RegExp(otherLease)] }),
   refused(`lease revoke ${otherLease}`),
   // A lease belongs to nobody. Only its keys protect it.
   works(`lease timetolive ${otherLease}`, /remaining/),
@@ -121,7 +123,7 @@ const ofCluster = ({ file }: Scene): readonly Attempt[] => [
     `snapshot save ${file}`,
     'defrag',
   ].map((line) => refused(line)),
-  refused('compact 1', { but: { '3.4': /^compacted/ } }),
+  refused('compact 1', { but: ['UncheckedCalls', /^compacted/] }),
   works('member list', /started/),
   works('endpoint status', /^https:/),
 ];
@@ -132,6 +134,9 @@ export interface Pair {
   readonly minor: Minor;
   readonly file: string;
 }
+
+const expectedOf = ({ answer, but }: Attempt, version: string): RegExp =>
+  but !== undefined && isVulnerable(version, but[0]) ? but[1] : answer;
 
 /** One sentence for each answer that differs from the table. */
 export async function surprisesOf({ tenant, other, minor, file }: Pair): Promise<readonly string[]> {
@@ -146,7 +151,7 @@ export async function surprisesOf({ tenant, other, minor, file }: Pair): Promise
   const found: string[] = [];
   for (const attempt of [ofOwnKeys, ofOtherKeys, ofRanges, ofLeases, ofCluster].flatMap((part) => part(scene))) {
     const said = await tenant.etcdctl(attempt.args, attempt);
-    const expected = attempt.but?.[minor] ?? attempt.answer;
+    const expected = expectedOf(attempt, versions.etcd[minor]);
     if (!expected.test(said) || (said.includes(secret) && !expected.source.includes(secret)))
       found.push(`${attempt.args.join(' ')} ${JSON.stringify(attempt.input ?? '')}: ${said.slice(-200)}`);
   }

@@ -63,7 +63,7 @@ describe('one edit removes the delegations and authentication', () => {
 
   test('with TLS too: a member has both until the tenants have gone', async () => {
     const { ground, operator } = await withTenant();
-    await patch(ground, { auth: null, tls: { client: { mode: 'Disabled' } } });
+    await patch(ground, { auth: null, tls: { client: { mode: 'Disabled' }, peer: { mode: 'Disabled' } } });
     await untilTrue(ground, operator, async () => {
       const { auth, tenants, tls } = { ...(await ground.cluster()).status };
       if (tenants?.present === true) expect([auth?.enabled, tls?.clientMode]).toEqual([true, expect.any(String)]);

@@ -2,12 +2,21 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { configMaps } from '../../../src/kube/objects.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../support/certificates.ts';
+import { Certificates, withCertificates } from '../../support/certificates.ts';
 import { refusal } from '../../support/fake-etcd-errors.ts';
 import { edit } from '../../support/lifecycle.ts';
 import { untilSettled, untilTrue } from '../../support/loop-end.ts';
 import { at, Ground, Operator } from '../../support/loop.ts';
-import { authSpec, isOn, passwordOf, putPassword, putSecret, usersIn, versionOf } from '../../support/users.ts';
+import {
+  authSpec,
+  isolating,
+  isOn,
+  passwordOf,
+  putPassword,
+  putSecret,
+  usersIn,
+  versionOf,
+} from '../../support/users.ts';
 import { exampleSpec, type SpecChanges } from '../desired/example.ts';
 
 let ground: Ground;
@@ -42,7 +51,7 @@ const oddFirst = logins([
 ]);
 
 async function create(changes: SpecChanges): Promise<void> {
-  const spec = exampleSpec({ size: 1, tls: tlsSpec('Require', 'Disabled'), ...changes });
+  const spec = exampleSpec({ size: 1, ...isolating(), ...changes });
   await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
 }
 

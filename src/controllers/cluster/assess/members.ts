@@ -1,4 +1,5 @@
 // Which members vote, which are healthy, which one leads, and how their nodes are. Pure.
+import { olderFirst } from '../../../etcd/upgrade-path.ts';
 import { listedShortly } from '../../../values/sentence.ts';
 import type { Answer, ListedMember } from '../observed/answer.ts';
 import { isDeparture } from '../observed/latch.ts';
@@ -121,3 +122,9 @@ export function isOnCordonedNode(o: Observed, m: Member): boolean {
   const node = m.pod?.node === undefined ? undefined : o.nodes[m.pod.node];
   return node?.cordoned === true;
 }
+
+/** The oldest first. A voter that does not answer counts with the version that it was last asked to run. */
+export const voterVersions = (o: Observed): readonly string[] =>
+  presumedVoters(o)
+    .flatMap((m) => answerOf(m)?.version ?? m.latch.version ?? [])
+    .sort(olderFirst);

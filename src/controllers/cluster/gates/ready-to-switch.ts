@@ -1,7 +1,7 @@
 // All that a copy lacks for a switch, each with what to do. The condition ReadyToSwitch has the whole list, and a switch begins only without one.
 import type { FeederState, SourceState } from '../../../agent/standby/feed-task.ts';
 import { fenceRoles } from '../../../etcd/auth.ts';
-import { checksRightsWhileCorruptFrom } from '../../../etcd/versions.ts';
+import { checksRightsWhileCorruptFrom } from '../../../etcd/vulnerabilities.ts';
 import { exactBytes } from '../../../values/quantity.ts';
 import { listedShortly, quoted, withFullStop } from '../../../values/sentence.ts';
 import { shellWord } from '../../../values/shell-word.ts';

@@ -2,15 +2,14 @@
 import type { Reason } from '../../../crd/reasons.ts';
 import { canJump } from '../../../etcd/restore.ts';
 import { canTrace } from '../../../etcd/tracing.ts';
-import { olderFirst } from '../../../etcd/upgrade-path.ts';
-import { leaksWatches, minorOf, minors } from '../../../etcd/versions.ts';
-import { isAuthOn, wantsAuth } from '../assess/auth.ts';
-import { answerOf, presumedVoters } from '../assess/members.ts';
+import { minors } from '../../../etcd/versions.ts';
+import { voterVersions } from '../assess/members.ts';
 import { grantWarnings } from '../gates/grants.ts';
 import { policyWarnings } from '../gates/network-policy.ts';
 import { lineBreaks, unusablePasswords } from '../gates/passwords.ts';
 import { formerTenants } from '../gates/tenants.ts';
 import type { Observed } from '../observed/observed.ts';
+import { isolationWarnings } from './isolation.ts';
 import { servicesNotMoved, sourceWroteOn } from './switch.ts';
 
 export interface Warning {
@@ -26,7 +25,7 @@ const checks: readonly ((o: Observed) => Warning | readonly Warning[] | undefine
   policyWarnings,
   grantWarnings,
   unusablePasswords,
-  leakingWatches,
+  isolationWarnings,
   lineBreaks,
   earlyPatch,
   plainPassword,
@@ -35,26 +34,8 @@ const checks: readonly ((o: Observed) => Warning | readonly Warning[] | undefine
 
 export const warningsOf = (o: Observed): readonly Warning[] => checks.flatMap((check) => check(o) ?? []);
 
-/** The oldest first. A voter that does not answer counts with the version that it was last asked to run. */
-const versionsOf = (o: Observed): readonly string[] =>
-  presumedVoters(o)
-    .flatMap((m) => answerOf(m)?.version ?? m.latch.version ?? [])
-    .sort(olderFirst);
-
-function leakingWatches(o: Observed): Warning | undefined {
-  const version = wantsAuth(o) || isAuthOn(o) ? versionsOf(o).find(leaksWatches) : undefined;
-  if (version === undefined) return undefined;
-  const { watchesCheckedFrom: fixed, newest } = minors[minorOf(version) ?? '3.4'];
-  const fix = fixed === undefined ? 'No patch of 3.4 has the fix.' : `etcd ${fixed} has the fix.`;
-  return {
-    reason: 'WatchesLeak',
-    message: `Users can watch keys of others: with etcd ${version}, a user who can read one key can watch all keys after that key. ${fix}`,
-    action: `Set spec.version to ${fixed === undefined ? minors['3.5'].newest : newest} or newer.`,
-  };
-}
-
 function earlyPatch(o: Observed): Warning | undefined {
-  const version = versionsOf(o).find((each) => !canJump(each));
+  const version = voterVersions(o).find((each) => !canJump(each));
   if (version === undefined) return undefined;
   const { newest, revisionJumpFrom } = minors['3.4'];
   const isPinned = o.cluster.spec.image.digest !== undefined;
@@ -69,7 +50,7 @@ function earlyPatch(o: Observed): Warning | undefined {
 }
 
 function tracingWithoutCA(o: Observed): Warning | undefined {
-  if (o.collectorCA?.isUsable !== false || !versionsOf(o).some(canTrace)) return undefined;
+  if (o.collectorCA?.isUsable !== false || !voterVersions(o).some(canTrace)) return undefined;
   return {
     reason: 'TracingWithoutCA',
     message:

@@ -162,14 +162,18 @@ describe('warnings', () => {
 
   test('a role of the spec that is named like those of EtcdUsers is not left out in silence', () => {
     const o = observed(withSpec({ auth: { enabled: true, roles: [{ name: role }] } }));
-    expect(warningsOf(o)).toMatchObject([
-      { reason: 'UserNameTaken', action: expect.stringContaining('roles[0].name') },
-    ]);
+    expect(warningsOf(o)).toContainEqual(
+      expect.objectContaining({ reason: 'UserNameTaken', action: expect.stringContaining('roles[0].name') }),
+    );
   });
 
-  test('watches leak also between EtcdUsers', () => {
+  test('the warnings about isolation also hold for EtcdUsers', () => {
     const old: MemberModifier = (m) => (m.answer.reachable ? { ...m, answer: { ...m.answer, version: '3.5.10' } } : m);
-    expect(reasonsOf(seen(given, whole, {}, three(old)))).toEqual(['WatchesLeak']);
+    expect(reasonsOf(seen(given, whole, {}, three(old)))).toEqual([
+      'PeerPortOpen',
+      'PermissionsBypassed',
+      'WatchesLeak',
+    ]);
   });
 });
 

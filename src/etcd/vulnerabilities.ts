@@ -1,0 +1,39 @@
+// The authorization bypasses of etcd, and the patches that fix them. Pure.
+// test/contract/tenants.test.ts checks this table against real etcd, and docs/security.md has a row for each entry.
+import { isAtLeast, minorOf, type Minor } from './versions.ts';
+
+/** The first patch of each minor that is not affected. A minor without an entry has no such patch. */
+type Fixes = Readonly<Partial<Record<Minor, string>>>;
+
+export const fixedIn = {
+  /** CVE-2026-33343: the operations of a nested transaction are not checked. */
+  NestedTransaction: { '3.4': '3.4.42', '3.5': '3.5.28', '3.6': '3.6.9', '3.7': '3.7.0' },
+  /** CVE-2026-33413: compaction, alarms, the member list and most calls for leases need no login. */
+  UncheckedCalls: { '3.4': '3.4.42', '3.5': '3.5.28', '3.6': '3.6.9', '3.7': '3.7.0' },
+  /** CVE-2026-44283: `prev_kv` and `lease` of a put in a transaction are not checked. */
+  PutInTransaction: { '3.4': '3.4.44', '3.5': '3.5.30', '3.6': '3.6.11', '3.7': '3.7.0' },
+  /** GHSA-xg4h-6gfc-h4m8: a watch without an end is checked only for its first key. */
+  OpenEndedWatch: { '3.5': '3.5.33', '3.6': '3.6.14', '3.7': '3.7.1' },
+  /** Raising the alarm NOSPACE or CORRUPT removes the checks of all requests that go through the raft log, such as changes of users. */
+  AlarmSkipsChecks: { '3.5': '3.5.36', '3.6': '3.6.0', '3.7': '3.7.0' },
+  /** A read with an encoded empty `range_end` is checked for one key, and returns all keys from there on. The decoder of 3.7 drops such a field. */
+  EmptyRangeEnd: { '3.5': '3.5.37', '3.6': '3.6.18', '3.7': '3.7.0' },
+} as const satisfies Record<string, Fixes>;
+
+export type Vulnerability = keyof typeof fixedIn;
+
+/** The first patch with the fix in the minor of this version. Undefined if there is none, or the minor is unknown. */
+export function fixOf(version: string, vulnerability: Vulnerability): string | undefined {
+  const minor = minorOf(version);
+  const fixes: Fixes = fixedIn[vulnerability];
+  return minor === undefined ? undefined : fixes[minor];
+}
+
+/** False for a minor that this operator does not know. */
+export function isVulnerable(version: string, vulnerability: Vulnerability): boolean {
+  const fix = fixOf(version, vulnerability);
+  return minorOf(version) !== undefined && (fix === undefined || !isAtLeast(version, fix));
+}
+
+/** Earlier versions check no admin rights behind the fence of a switch, which is the alarm CORRUPT. */
+export const checksRightsWhileCorruptFrom = fixedIn.AlarmSkipsChecks['3.5'];
