@@ -8,6 +8,7 @@ import { statusOf } from '../../../src/controllers/cluster/report/status.ts';
 import { bytes } from '../../../src/values/quantity.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { withoutUndefined } from '../../../src/values/without-undefined.ts';
+import { tlsSpec } from '../../support/certificates.ts';
 import { now, observed, pod, unchecked, withSpec, type Modifier } from '../../support/observed.ts';
 import {
   copyIs,
@@ -48,6 +49,7 @@ const filled = (file: number, used: number): Modifier =>
 const rootIn = (name: string, username = 'root'): readonly Modifier[] => [
   sourceIs({ hasAuth: true }),
   withSpec({
+    tls: tlsSpec('Allow', 'Require'),
     auth: { enabled: true, rootPasswordSecret: { name, key: 'password' } },
     standby: {
       source: 'Endpoints',
@@ -66,6 +68,19 @@ test.each([
   const found = obstaclesOf(o).filter(({ reason }) => reason === 'AuthDiffers');
   expect([found.map(({ reason }) => reason), tasksAfterwards(o)]).toEqual([reasons, tasks]);
   expect(found.flatMap(faultsOf)).toEqual([]);
+});
+
+test.each<[string, boolean, ...Modifier[]]>([
+  ['users', true, sourceIs({ hasAuth: true })],
+  ['https', true, following([], 'https://old:2379')],
+  ['neither users nor https', false],
+])('a source with %s and a copy without peer TLS has a warning: %s', (_, isWarned, ...modifiers) => {
+  const warnings = (peer: 'Disabled' | 'Require') =>
+    tasksAfterwards(readyCopy(...modifiers, withSpec({ tls: tlsSpec('Allow', peer) }))).filter((task) =>
+      task.includes('spec.tls.peer.mode'),
+    );
+  expect([warnings('Disabled').length, warnings('Require').length]).toEqual([isWarned ? 1 : 0, 0]);
+  expect(conditionOf(readyCopy(...modifiers))?.status).toBe('True');
 });
 
 test.each<[string, readonly string[], ...Modifier[]]>([

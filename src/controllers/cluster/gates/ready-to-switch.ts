@@ -251,6 +251,15 @@ function uncheckedRights({ standby }: Observed): readonly string[] {
   ];
 }
 
+/** A source with users or TLS protects its data. Without peer TLS, the members and the votes of the feeder accept raft messages from anybody. */
+function openPeerPorts({ cluster: { spec }, standby }: Observed): readonly string[] {
+  const hasTLS = spec.standby?.endpoints?.urls.some((url) => url.startsWith('https:')) === true;
+  if (wantedTLS(spec).peer === 'On' || !(hasTLS || standby?.state?.source?.hasAuth === true)) return [];
+  return [
+    'Everybody who can reach the peer ports of this copy can read and change its data, which the source protects with users or TLS. Set spec.tls.peer.mode to Require. The copy then begins again.',
+  ];
+}
+
 /** What stops no switch, and is left to the user. */
 export function tasksAfterwards(o: Observed): readonly string[] {
   const kept = answeringPods(o).filter(({ hasPVC }) => !hasPVC);
@@ -268,6 +277,7 @@ export function tasksAfterwards(o: Observed): readonly string[] {
         ]),
     ...uncheckedPassword(o),
     ...uncheckedRights(o),
+    ...openPeerPorts(o),
     ...(o.standby?.state?.source?.unchecked ?? []).map((what) => uncheckedNotes[what]),
     ...sharedAddress(o),
     ...leftBehind(o),
