@@ -307,4 +307,5 @@ function rotateCertificatesProgress(
     : withPlan(cluster, 'RotatingCertificates', twoRestarts);
 }
 
-const twoRestarts = 'Members restart twice: to trust the new CAs, and about half an hour later to forget the old ones.';
+const twoRestarts =
+  'Members restart twice: to trust the new CAs, and later to forget the old ones. Until then, old certificates work.';

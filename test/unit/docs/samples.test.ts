@@ -20,3 +20,14 @@ test('members of each sample speak only https', () => {
     clusters.map(({ metadata }) => [metadata.name, encrypted]),
   );
 });
+
+test('each example with authentication has TLS between members', () => {
+  const examples = globSync(['README.md', 'docs/**/*.md']).flatMap((page) =>
+    [...readFileSync(page, 'utf8').matchAll(/^```yaml\n([^]*?)^```/gm)]
+      .flatMap(([, text = '']) => parseAllDocuments(text).map((one) => Object(one.toJS())))
+      .map(({ spec }) => ({ page, ...spec })),
+  );
+  const withUsers = examples.filter(({ auth }) => auth?.enabled === true);
+  expect(withUsers.length).toBeGreaterThan(3);
+  expect(withUsers.filter(({ tls }) => tls?.peer?.mode !== 'Require').map(({ page }) => page)).toEqual([]);
+});
