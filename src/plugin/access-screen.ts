@@ -3,7 +3,7 @@ import { accessOf, clusterOfUser } from '../crd/access.ts';
 import type { EtcdCluster } from '../crd/etcdcluster.ts';
 import type { EtcdUser } from '../crd/etcduser.ts';
 import { grantsName, type Grant } from '../crd/grants.ts';
-import { printableParagraphs } from '../values/printable.ts';
+import type { Reason } from '../crd/reasons.ts';
 import { quoted } from '../values/sentence.ts';
 import { indented, table } from '../values/table.ts';
 import { commandFor, keyOf } from './command.ts';
@@ -34,7 +34,13 @@ export function accessScreen(cluster: EtcdCluster, seen: SeenUsers): string {
     ...seen.users.map((user) => ofUser(user, cluster)),
     ...(seen.grants ?? []).flatMap((grant) => ofNote(grant, cluster, seen)),
   ];
-  const parts = [[headline(cluster)], tableOf(rows), delegationsOf(cluster), unseen(cluster, seen)];
+  const parts = [
+    [headline(cluster)],
+    bypassesOf(cluster),
+    tableOf(rows),
+    delegationsOf(cluster),
+    unseen(cluster, seen),
+  ];
   return printableParagraphs(parts);
 }
 
@@ -50,6 +56,21 @@ function headline(cluster: EtcdCluster): string {
   if (status?.auth?.enabled === true) return `${keyOf(cluster)}  Authentication is on.`;
   const state = spec.auth?.enabled === true ? 'not on yet' : 'off';
   return `${keyOf(cluster)}  Authentication is ${state}: EVERY CLIENT THAT CAN CONNECT HAS ALL RIGHTS.`;
+}
+
+/** With these warnings, users can do more than the table says. */
+const bypasses: readonly string[] = [
+  'PeerPortOpen',
+  'PermissionsBypassed',
+  'ReadsLeak',
+  'WatchesLeak',
+  'GatewayHasRights',
+] satisfies readonly Reason[];
+
+function bypassesOf({ status }: EtcdCluster): readonly string[] {
+  const found = (status?.plan?.also ?? []).filter(({ reason }) => bypasses.includes(reason));
+  const lines = found.map(({ message, action = '' }) => `${message} ${action}`.trimEnd());
+  return lines.length === 0 ? [] : ['NOT ENFORCED', ...indented(lines)];
 }
 
 function tableOf(rows: readonly Row[]): readonly string[] {

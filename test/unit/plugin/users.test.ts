@@ -60,6 +60,17 @@ describe('users', () => {
     expect(accessScreen(clusterWith(shared, { enabled: false }), alone)).toMatch(/^.*not on yet.*ALL RIGHTS/);
   });
 
+  test('says above the table where etcd does not enforce it', () => {
+    const also = ['ReadsLeak', 'EarlyPatch'].map((reason) => ({
+      reason,
+      message: `Of ${reason}.`,
+      action: 'Upgrade.',
+    }));
+    const plan = { kind: 'Settled', reason: 'Settled', message: '', sinceTime: '', also } as const;
+    const cluster = { ...clusterWith(shared), status: { observedGeneration: 1, plan } };
+    expect(accessScreen(cluster, alone)).toContain('\nNOT ENFORCED\n  Of ReadsLeak. Upgrade.\n\nUSER ');
+  });
+
   test('shows only the keys that the cluster allows, and no control character of a tenant', () => {
     const permissions = [
       { access: 'Read', key: '/apps/shop/\u001B[2J' },
