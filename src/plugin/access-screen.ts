@@ -4,6 +4,7 @@ import type { EtcdCluster } from '../crd/etcdcluster.ts';
 import type { EtcdUser } from '../crd/etcduser.ts';
 import { grantsName, type Grant } from '../crd/grants.ts';
 import type { Reason } from '../crd/reasons.ts';
+import { printableParagraphs } from '../values/printable.ts';
 import { quoted } from '../values/sentence.ts';
 import { indented, table } from '../values/table.ts';
 import { commandFor, keyOf } from './command.ts';

@@ -119,7 +119,7 @@ export class PeerPort implements Disposable {
   }
 
   async #receive(question: http.IncomingMessage, answer: http.ServerResponse): Promise<void> {
-    const { socket, method, url = '', headers } = question;
+    const { socket, method, url = '' } = question;
     if (socket instanceof TLSSocket && socket.getPeerX509Certificate()?.checkHost(this.#tls.peerName) === undefined)
       return void answer.writeHead(401).end();
     // Members prefer streams, and send single requests while they have none. After a refusal they would connect again ten times a second.
@@ -127,6 +127,11 @@ export class PeerPort implements Disposable {
     // Otherwise members fill their logs with warnings.
     if (url === '/raft/probing') return void answer.end(JSON.stringify({ OK: true, Now: new Date() }));
     if (method !== 'POST' || url !== '/raft') return void answer.writeHead(404).end();
+    await this.#receiveMessage(question, answer);
+  }
+
+  async #receiveMessage(question: http.IncomingMessage, answer: http.ServerResponse): Promise<void> {
+    const { headers } = question;
     const body = await read(question);
     const introduction = Object.fromEntries(repeated.map((name) => [name, String(headers[name])]));
     answer.writeHead(204, introduction).end();
