@@ -7,8 +7,10 @@ export interface Limits {
   readonly clusters: number;
   /** The answers to one list, as the API server sends them. */
   readonly listReceivedBytes: number;
-  /** What is kept of one list. */
+  /** What is kept of one list. A namespace can have 10,000 EtcdSnapshots. */
   readonly listKeptBytes: number;
+  /** The same for the kinds of the core API, which keep their annotations. */
+  readonly coreListKeptBytes: number;
   /** What the running passes of a namespace have read. Above this, large passes run one at a time. */
   readonly passBytes: number;
   /** The caches of a namespace. What does not fit is read again. */
@@ -21,9 +23,10 @@ export const limitsWithin = (memoryBytes: number): Limits => ({
   clusters: Math.floor(memoryBytes / MiB),
   listReceivedBytes: memoryBytes / 2,
   listKeptBytes: memoryBytes / 6,
-  passBytes: memoryBytes / 16,
-  cacheBytes: memoryBytes / 12,
-  observationBytes: memoryBytes / 12,
+  coreListKeptBytes: memoryBytes / 24,
+  passBytes: memoryBytes / 32,
+  cacheBytes: memoryBytes / 24,
+  observationBytes: memoryBytes / 24,
 });
 
 export const unlimited = limitsWithin(Infinity);

@@ -56,7 +56,7 @@ export class ListReader {
 
   /** Resolves when the request can be sent. Both this and `page` throw a KubeError with the code TooLarge. */
   async begin<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<Listing<T>> {
-    const { where = () => true, brief = (item) => item, maxBytes = this.#limits.listKeptBytes } = options;
+    const { where = () => true, brief = (item) => item, maxBytes = this.#keptBytes(kind) } = options;
     const key = collectionPath(kind, options, { ...selectorsOf(options), maxBytes });
     await this.#waitIfLarge(key, this.#watchedBytes(kind, options));
     const items: T[] = [];
@@ -81,6 +81,10 @@ export class ListReader {
       return JSON.parse(splitter.envelope()).metadata;
     };
     return { items, page };
+  }
+
+  #keptBytes({ apiVersion }: Kind<KubeObject>): number {
+    return apiVersion === 'v1' ? this.#limits.coreListKeptBytes : this.#limits.listKeptBytes;
   }
 
   /** 0 if no watch shows the size of this list. Throws if it is too large. */

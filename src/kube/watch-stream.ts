@@ -1,5 +1,6 @@
 // Reads the answer to a watch: bytes to lines, and lines to events.
 import type { IncomingMessage } from 'node:http';
+import { StringDecoder } from 'node:string_decoder';
 import type { WatchEvent } from './kube.ts';
 import type { KubeObject } from './objects.ts';
 import { unavailable, watchRefusal } from './status.ts';
@@ -60,18 +61,13 @@ async function* heard(chunks: AsyncIterable<Uint8Array>, tell: () => void): Asyn
 
 /** Decoded lines without newline and without empty lines. Chunks can end anywhere, also within a character. Text after the last newline is dropped. */
 export async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let begun: Uint8Array[] = [];
+  // Decoded at once: V8 frees buffers that have waited for their line only after 64 MB.
+  const decoder = new StringDecoder();
+  let begun = '';
   for await (const chunk of chunks) {
-    let from = 0;
-    // A newline byte is never part of another UTF-8 character.
-    for (let end = chunk.indexOf(newline); end >= 0; end = chunk.indexOf(newline, from)) {
-      const line = Buffer.concat([...begun, chunk.subarray(from, end)]).toString('utf8');
-      begun = [];
-      from = end + 1;
-      if (line.trim() !== '') yield line;
-    }
-    if (from < chunk.length) begun.push(chunk.subarray(from));
+    const [first = '', ...others] = decoder.write(chunk).split('\n');
+    const lines = [begun + first, ...others];
+    begun = lines.pop() ?? '';
+    for (const line of lines) if (line.trim() !== '') yield line;
   }
 }
-
-const newline = 0x0a;

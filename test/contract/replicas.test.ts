@@ -1,6 +1,6 @@
 /**
  * Replicas as processes on a real kube-apiserver, while their clusters are edited all the time: an upgrade from the first release, a
- * kill, a cut, and a rollback. Each replica reaches the server through a door of its own, which notes each write that it tries.
+ * kill, a cut, and a rollback. Each replica reaches the server through a proxy of its own, which notes each write that it tries.
  *
  * @level full
  * @builds kubernetes, etcd-3.6
@@ -8,9 +8,6 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile, writeFile } from 'node:fs/promises';
-import { createServer, type Server } from 'node:http';
-import { request } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
@@ -19,6 +16,7 @@ import { createKube, type KubeClient } from '../../src/kube/client.ts';
 import { leases, namespaces, type Lease } from '../../src/kube/objects.ts';
 import { ownerOf } from '../../src/kube/share-table.ts';
 import * as crds from '../../tools/generate/crds.ts';
+import { startApiProxy, type ApiProxy } from '../support/api-proxy.ts';
 import { startApiserver, type Apiserver } from '../support/apiserver.ts';
 import { clusters, definitions, eventually } from '../support/crd-ground.ts';
 import { buildEarlier } from '../support/e2e/earlier.ts';
@@ -30,7 +28,7 @@ import { outOfTurn } from '../support/turns.ts';
 
 interface Replica {
   readonly process: ChildProcess;
-  readonly door: Server;
+  readonly proxy: ApiProxy;
   readonly page: (path: string) => Promise<string>;
   isCut: boolean;
 }
@@ -77,9 +75,9 @@ afterEach(async () => {
 
 afterAll(async () => {
   over.abort();
-  for (const { process, door } of replicas.values()) {
+  for (const { process, proxy } of replicas.values()) {
     process.kill('SIGKILL');
-    door.close().closeAllConnections();
+    proxy.close();
   }
   await background;
   kube.close();
@@ -103,34 +101,23 @@ async function editAlways(): Promise<void> {
 }
 
 async function start(name: string, program = 'src/main.ts'): Promise<void> {
-  const [port, health, metrics, debug] = await freePorts(4);
-  const config = JSON.parse(await readFile(server.kubeconfig, 'utf8'));
-  const ca = await readFile(config.clusters[0].cluster['certificate-authority']);
-  const authorization = `Bearer ${String(config.users[0].user.token)}`;
-  const door = createServer((asked, answer) => {
-    const { method, url = '', headers } = asked;
-    const [, namespace, kind] = /\/namespaces\/(team-\d+)\/(\w+)/.exec(url) ?? [];
-    if (method !== 'GET' && namespace !== undefined && kind !== 'events') writes.push({ namespace, by: name });
-    if (replicas.get(name)?.isCut === true) return;
-    const onward = request(`${server.url}${url}`, { method, ca, headers: { ...headers, authorization } }, (got) => {
-      answer.writeHead(got.statusCode ?? 500, got.headers).flushHeaders();
-      got.on('error', () => answer.destroy()).pipe(answer);
-    });
-    answer.once('close', () => onward.destroy());
-    asked.pipe(onward).on('error', () => answer.destroy());
-  }).listen(port, '127.0.0.1');
-  const cluster = { server: `http://127.0.0.1:${String(port)}`, 'insecure-skip-tls-verify': true };
-  const kubeconfig = `${server.kubeconfig}-${name}`;
-  await writeFile(kubeconfig, JSON.stringify({ ...config, clusters: [{ name: 'test', cluster }] }));
+  const [health, metrics, debug] = await freePorts(3);
+  const proxy = await startApiProxy(server, {
+    passes({ method, url = '' }) {
+      const [, namespace, kind] = /\/namespaces\/(team-\d+)\/(\w+)/.exec(url) ?? [];
+      if (method !== 'GET' && namespace !== undefined && kind !== 'events') writes.push({ namespace, by: name });
+      return replicas.get(name)?.isCut !== true;
+    },
+  });
   const addresses = Object.entries({ health, metrics, debug }).map(([of, at]) => `--${of}-address=127.0.0.1:${at}`);
-  const flags = [`--kubeconfig=${kubeconfig}`, '--lease-namespace=home', '--log-level=error', ...addresses];
+  const flags = [`--kubeconfig=${proxy.kubeconfig}`, '--lease-namespace=home', '--log-level=error', ...addresses];
   const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', program, ...flags], {
     stdio: ['ignore', 'inherit', 'inherit'],
     env: { ...process.env, POD_NAME: name },
   });
   const ports: Readonly<Record<string, number | undefined>> = { '/readyz': health, '/metrics': metrics };
   const page = async (path: string) => (await fetch(`http://127.0.0.1:${ports[path] ?? debug}${path}`)).text();
-  replicas.set(name, { process: child, door, page, isCut: false });
+  replicas.set(name, { process: child, proxy, page, isCut: false });
   await says(name, '/readyz', /^ok/);
 }
 

@@ -12,7 +12,7 @@ import { MiB } from '../../../src/values/size-of.ts';
 import { FakeClock, settle } from '../../support/fake-clock.ts';
 
 describe('a list', () => {
-  const limits = { ...limitsWithin(256 * MiB), listReceivedBytes: 8 * MiB, listKeptBytes: 2 * MiB };
+  const limits = { ...limitsWithin(256 * MiB), listReceivedBytes: 8 * MiB, coreListKeptBytes: 2 * MiB };
   const item = Buffer.from(`${JSON.stringify({ data: { a: 'x'.repeat(MiB / 4) } })},`);
 
   function listing() {

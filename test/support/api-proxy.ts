@@ -1,0 +1,44 @@
+// A proxy on loopback between an operator process and a real kube-apiserver. A test can see, drop and change what passes.
+import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
+import { createServer, type IncomingMessage } from 'node:http';
+import { request } from 'node:https';
+import { pipeline } from 'node:stream/promises';
+import type { Apiserver } from './apiserver.ts';
+
+export interface ProxyOptions {
+  /** Sees each request. False: it gets no answer. */
+  readonly passes?: (request: IncomingMessage) => boolean;
+  /** Changes the body of each answer. */
+  readonly rewrite?: (chunks: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
+}
+
+export interface ApiProxy {
+  /** The path of a kubeconfig that leads through the proxy. */
+  readonly kubeconfig: string;
+  close(): void;
+}
+
+export async function startApiProxy(server: Apiserver, options: ProxyOptions): Promise<ApiProxy> {
+  const { passes = () => true, rewrite = (chunks) => chunks } = options;
+  const config = JSON.parse(await readFile(server.kubeconfig, 'utf8'));
+  const ca = await readFile(config.clusters[0].cluster['certificate-authority']);
+  const authorization = `Bearer ${String(config.users[0].user.token)}`;
+  const proxy = createServer((asked, answer) => {
+    if (!passes(asked)) return;
+    const { method, url = '', headers } = asked;
+    const onward = request(`${server.url}${url}`, { method, ca, headers: { ...headers, authorization } }, (got) => {
+      const { 'content-length': _, ...others } = got.headers;
+      answer.writeHead(got.statusCode ?? 500, others).flushHeaders();
+      pipeline(got, rewrite, answer).catch(() => answer.destroy());
+    });
+    answer.once('close', () => onward.destroy());
+    asked.pipe(onward).on('error', () => answer.destroy());
+  }).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  const { port } = Object(proxy.address());
+  const cluster = { server: `http://127.0.0.1:${String(port)}`, 'insecure-skip-tls-verify': true };
+  const kubeconfig = `${server.kubeconfig}-${String(port)}`;
+  await writeFile(kubeconfig, JSON.stringify({ ...config, clusters: [{ name: 'test', cluster }] }));
+  return { kubeconfig, close: () => proxy.close().closeAllConnections() };
+}
