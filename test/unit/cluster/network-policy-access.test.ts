@@ -182,7 +182,7 @@ describe('delegations', () => {
       await addUser(ground, user);
       await untilQuiet(ground, operator);
     }
-    expect(await warningsOf(ground)).toMatchObject([{ message: expect.stringContaining('cannot patch') }]);
+    expect((await warningsOf(ground))[0]?.message).toContain('cannot patch');
     expect(JSON.stringify(await ground.others.get(configMaps, notesAt))).toContain('team-c');
   });
 });

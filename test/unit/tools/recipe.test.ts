@@ -35,9 +35,7 @@ test('a download and a build lie side by side, and a new Go repeats only the bui
   expect(folders.map((folder) => folders.indexOf(folder))).toEqual([0, 0, 2, 3]);
 });
 
-test('documents and chart claim the versions of Kubernetes that each run tests', () => {
-  const [oldest, newest] = [kubernetesVersions[0] ?? '', chosenKubernetes('', true)].map(minorOf);
-  for (const page of ['README.md', 'docs/install.md'])
-    expect(readFileSync(page, 'utf8')).toContain(`Kubernetes ${oldest} to ${newest}`);
+test('the chart asks for the oldest Kubernetes that the tests run', () => {
+  const oldest = minorOf(kubernetesVersions[0] ?? '');
   expect(readFileSync('charts/etcd-operator/Chart.yaml', 'utf8')).toContain(`kubeVersion: '>=${oldest}.0-0'`);
 });

@@ -112,6 +112,7 @@ describe('npm test', () => {
       'helm-upgrade-unread-crds',
       'release-files',
       'operator-replicas',
+      'network-policy',
       'node-cut',
       'drain-amid-growth',
       'drain',
