@@ -1,35 +1,35 @@
-# Safety rules, below the file of tests that fails without them. Those that simulated clusters prove are in test/worlds/saboteurs.
+# Safety rules, below the file of tests that fails without them. Those that simulated clusters prove are in test/simulation/mutants.
 # To add one: remove its condition from the code, see the file fail, and write a line. See docs/proofs.md.
-test/unit/agent-pods/settings.test.ts:
+test/unit/controllers/agent-pod/settings.test.ts:
   - no Service sends clients to a Pod beside the members
   - a restore binds its volume only where the member can run
-test/contract/store-s3.test.ts:
+test/contract/stores/store-s3.test.ts:
   - a download never joins two objects
-test/contract/store-shares.test.ts:
+test/contract/stores/store-shares.test.ts:
   - on a share without hard links, no object is replaced
   - a file that a fault has kept from the disk is no object
-test/unit/agent/compare-restored.test.ts:
+test/unit/agent/restore/compare-restored.test.ts:
   - the restored data is compared by its hash
   - nothing chooses a snapshot with other data by itself
   - a rejected snapshot is not chosen where its manifest cannot be deleted
-test/unit/agent/copy-member.test.ts:
+test/unit/agent/restore/copy-member.test.ts:
   - all entries of the old log count as committed
-test/unit/agent/earlier-attempts.test.ts:
+test/unit/agent/snapshot/earlier-attempts.test.ts:
   - a snapshot whose manifest cannot be read is not deleted as rubbish
-test/unit/agent/find-again.test.ts:
+test/unit/agent/restore/find-again.test.ts:
   - an EtcdSnapshot that came back never gets the data of another one with its name
-test/unit/agent/find-snapshot.test.ts:
+test/unit/agent/restore/find-snapshot.test.ts:
   - the newest snapshot to restore is not one of a corrupt cluster
   - a lost cluster is not restored from an empty one with its name
   - an older snapshot does not replace the newest one that cannot be read
   - manifests that cannot be read do not hide that the newest snapshot is empty
   - a manifest that an outage has kept back is read again
-test/unit/agent/raft-log.test.ts:
+test/unit/agent/formats/raft-log.test.ts:
   - a learner votes before it starts alone
-test/unit/agent/remove-snapshot.test.ts:
+test/unit/agent/snapshot/remove-snapshot.test.ts:
   - a deletion at another address never succeeds without the data
   - the data stays while its manifest does
-test/unit/agent/restore.test.ts:
+test/unit/agent/restore/restore.test.ts:
   - a restore never replaces other data
   - a restore that is done is not done again
   - the tool of etcd gets only a database with the right digest
@@ -38,15 +38,15 @@ test/unit/agent/restore.test.ts:
   - restored data without its log never becomes the data of a member
   - etcd never gets data of a newer minor
   - a snapshot that nobody could log in to is refused
-test/unit/agent/take-snapshot.test.ts:
+test/unit/agent/snapshot/take-snapshot.test.ts:
   - a snapshot that begins again has all writes from before
-test/contract/etcd-given.test.ts:
+test/contract/etcd/etcd-given.test.ts:
   - an open connection does not hide that new ones are refused
-test/unit/certificates/as-given.test.ts:
+test/unit/controllers/certificates/as-given.test.ts:
   - members get only what the operator has parsed
   - no member restarts for CAs that fit into no Pod
   - a renewal keeps the name that applications use
-test/unit/certificates/given.test.ts:
+test/unit/controllers/certificates/given.test.ts:
   - members never show a certificate that clients refuse
   - clients know the CA of a certificate before members show it
   - clients know the root CA of a certificate that its issuer has lost
@@ -59,9 +59,9 @@ test/unit/certificates/given.test.ts:
   - clients know a new CA before members show a certificate of it
   - a key beside a CA stays in its Secret
   - a CA whose Secret is missing stays trusted
-test/unit/certificates/identities.test.ts:
+test/unit/controllers/certificates/identities.test.ts:
   - the operator keeps its certificate until members trust another CA
-test/unit/certificates/reconcile.test.ts:
+test/unit/controllers/certificates/reconcile.test.ts:
   - members learn of the next CA before it issues certificates
   - applications know the next CA before members show a certificate of it
   - applications have time to read their new certificate
@@ -75,17 +75,17 @@ test/unit/certificates/reconcile.test.ts:
   - the next CA issues certificates before the former one ends
   - keys stay out of the record of a look
   - Secrets of others are never overwritten
-test/unit/certificates/trial.test.ts:
+test/unit/controllers/certificates/trial.test.ts:
   - one member answers a new connection before a certificate goes to all
   - a trial that fails goes back
   - members that are slow or hibernate get no certificate untried
   - no trial keeps a good certificate away until the old one ends
-test/unit/certificates/users.test.ts:
+test/unit/controllers/certificates/users.test.ts:
   - the Secret of a user that belongs to others stays
   - auth.users gets no certificate with the name of an EtcdUser
-test/unit/cluster/auth-steps.test.ts:
+test/unit/controllers/cluster/auth-steps.test.ts:
   - a password that changed since the look is read again
-test/unit/cluster/auth.test.ts:
+test/unit/controllers/cluster/auth.test.ts:
   - clients of a new cluster wait for authentication
   - members keep https while authentication is on
   - members keep client certificates while authentication is on, and the operator has no password
@@ -95,64 +95,64 @@ test/unit/cluster/auth.test.ts:
   - a user is noted before it exists
   - passwords stay out of the record of a look
   - a user that the spec no longer lists loses its access also after the cluster was created again
-test/unit/cluster/login.test.ts:
+test/unit/controllers/cluster/login.test.ts:
   - members ask for certificates until the operator has its password
   - a user _operator of others never gets the role root with its password
   - a password that another object hands to an application is not that of the operator
-test/unit/cluster/login-closed.test.ts:
+test/unit/controllers/cluster/login-closed.test.ts:
   - members with certificates or restored data ask for certificates until authentication is on
-test/unit/cluster/lockout.test.ts:
+test/unit/controllers/cluster/lockout.test.ts:
   - restored data lets the operator in, whatever users it has
   - no Service sends clients without a certificate to a member that asks for one
   - a password that etcd has refused is sent at most once a minute
-test/unit/cluster/rules/login.test.ts:
+test/unit/controllers/cluster/rules/login.test.ts:
   - the operator never deletes the user that it is
   - a member that has let the operator in restarts only while all voters are healthy
-test/unit/cluster/rules/lockout.test.ts:
+test/unit/controllers/cluster/rules/lockout.test.ts:
   - a restart that lets the operator in costs neither quorum nor data in memory
-test/unit/cluster/passwords.test.ts:
+test/unit/controllers/cluster/passwords.test.ts:
   - on a cluster that clients use, all users have their passwords before authentication is on
   - a password that 0.1.0 has set without its line break stays so
-test/unit/cluster/backed-up.test.ts:
+test/unit/controllers/cluster/backed-up.test.ts:
   - a cluster without any snapshot is not BackedUp
   - a cluster whose newest snapshot has other data is not BackedUp
-test/unit/cluster/check-at-boot.test.ts:
+test/unit/controllers/cluster/check-at-boot.test.ts:
   - all members start with the check at boot after one of them has failed it
   - a failed check counts before it is noted
   - a missing check at boot stays as the note that the member was not compared
   - members that start together do not defragment first
-test/unit/cluster/compare-compactions.test.ts:
+test/unit/controllers/cluster/compare-compactions.test.ts:
   - 'the last compaction is not asked for: a member that has just started would read all its data'
   - hashes of different compactions are not compared
-test/unit/cluster/compare-data.test.ts:
+test/unit/controllers/cluster/compare-data.test.ts:
   - hashes are compared only for the same revisions
   - members that were compared are not asked again
   - each new reason needs a new comparison
-test/unit/cluster/cut-off-learner.test.ts:
+test/unit/controllers/cluster/cut-off-learner.test.ts:
   - a learner that is cut off is no successor
-test/unit/cluster/emptied-disks.test.ts:
+test/unit/controllers/cluster/emptied-disks.test.ts:
   - starts on an empty disk do not begin the time of the spec again
   - an early failure to start does not make a member lost
   - a member that is ready has its data
-test/unit/cluster/evictions.test.ts:
+test/unit/controllers/cluster/evictions.test.ts:
   - the other members serve when a counted Pod is deleted
   - the operator soon repeats an eviction that the PodDisruptionBudget refused
-test/unit/cluster/fence-on-retry.test.ts:
+test/unit/controllers/cluster/fence-on-retry.test.ts:
   - what is about to be done is written under the resourceVersion that was read
-test/unit/cluster/image-pod.test.ts:
+test/unit/controllers/cluster/image-pod.test.ts:
   - a check that still runs has no result yet
-test/unit/cluster/inherited-looks.test.ts:
+test/unit/controllers/cluster/inherited-looks.test.ts:
   - what the last operator has not seen for long does not count
-test/unit/cluster/join.test.ts:
+test/unit/controllers/cluster/join.test.ts:
   - a member whose image is possibly missing is not ready to start
   - a foreign Pod with the name of a member is not the member
-test/unit/cluster/loop-announcement.test.ts:
+test/unit/controllers/cluster/loop/announcement.test.ts:
   - a learner that waits for its announcement is not removed, whatever the election timeout
-test/unit/cluster/loop-early-patch.test.ts:
+test/unit/controllers/cluster/loop/early-patch.test.ts:
   - a recovery on an early patch of 3.4 skips revisions
   - an image that nobody has asked for never keeps a recovery from its end
   - a recovery runs no other image than the one that a digest pins
-test/unit/cluster/loop-grants.test.ts:
+test/unit/controllers/cluster/loop/grants.test.ts:
   - an EtcdUser that the operator cannot list has not gone
   - no EtcdUser gets anything while authentication is off
   - an EtcdUser never takes over a user that etcd has
@@ -160,66 +160,66 @@ test/unit/cluster/loop-grants.test.ts:
   - a refused EtcdUser gets no new permission
   - the user of an EtcdUser goes also if only a snapshot knows it
   - nothing is granted in a namespace that is being deleted
-test/unit/cluster/loop-grants-passwords.test.ts:
+test/unit/controllers/cluster/loop/grants-passwords.test.ts:
   - a replacement never ends the password that the Secret has
   - a replaced password of an EtcdUser never returns
   - a new etcd cluster gets the passwords of EtcdUsers again
   - no password follows from a seed that anybody can guess
-test/unit/cluster/rules/grants.test.ts:
+test/unit/controllers/cluster/rules/grants.test.ts:
   - no user of an EtcdUser is added over http, or between 3.4 and 3.5
-test/unit/cluster/loop-images.test.ts:
+test/unit/controllers/cluster/loop/images.test.ts:
   - the only voter is replaced only after its image is checked
-test/unit/cluster/loop-large-database.test.ts:
+test/unit/controllers/cluster/loop/large-database.test.ts:
   - a learner that copies a large database is not replaced
-test/unit/cluster/loop-policies.test.ts:
+test/unit/controllers/cluster/loop/policies.test.ts:
   - the only voter is never the trial of an image
   - no member is the trial of a downgrade
   - a full node has 30 s to make room for the check of an image
   - behind a webhook that replaces images, a new image needs a new Pod
-test/unit/cluster/loop-quorum-lost-users.test.ts:
+test/unit/controllers/cluster/loop/quorum-lost-users.test.ts:
   - after a loss of quorum, users that the spec no longer lists are still removed
-test/unit/cluster/loop-quorum-lost.test.ts:
+test/unit/controllers/cluster/loop/quorum-lost.test.ts:
   - a volume that exists without its PVC is not lost
   - a new member that lost its volume before its start gets another one
   - the log of a member is read again after the next loss of quorum
-test/unit/cluster/loop-recovery-waits.test.ts:
+test/unit/controllers/cluster/loop/recovery-waits.test.ts:
   - an operation that waits stops no member while a volume can come back
   - an operation from the time with a quorum never recovers a cluster
-test/unit/cluster/loop-resize.test.ts:
+test/unit/controllers/cluster/loop/resize.test.ts:
   - no member restarts for resources that the namespace refuses
-test/unit/cluster/loop-created-again.test.ts:
+test/unit/controllers/cluster/loop/created-again.test.ts:
   - the data of a deleted EtcdSnapshot is not restored for a later one with its name
   - the snapshot of another cluster never stands for the one before an upgrade
-test/unit/cluster/loop-same-name.test.ts:
+test/unit/controllers/cluster/loop/same-name.test.ts:
   - a Restore that is applied again under the same name never restores what the deleted one asked for
   - no operation reports the recovery of a deleted one with the same name as its own
   - a Restore that an older operator has noted by name finishes without a second download
-test/unit/cluster/loop-restore-in-place.test.ts:
+test/unit/controllers/cluster/loop/restore-in-place.test.ts:
   - an operation replaces only the etcd cluster that it names
   - an etcd cluster whose data was replaced never comes back
   - the restored PVC belongs to no member while old members serve
   - a restore in place waits for a valid spec
-test/unit/cluster/loop-restore-waits.test.ts:
+test/unit/controllers/cluster/loop/restore-waits.test.ts:
   - a cluster does not start with an older snapshot while a newer one is being found
   - a cluster does not start with an older snapshot while newer ones are still coming back
-test/unit/cluster/loop-restore.test.ts:
+test/unit/controllers/cluster/loop/restore.test.ts:
   - a cluster that waits for its snapshot does not start empty
-test/unit/cluster/loop-set-back.test.ts:
+test/unit/controllers/cluster/loop/set-back.test.ts:
   - a member that fails with another version gets the earlier one back
   - a spec that nobody ran reaches only one member
   - a learner that cannot start blocks no change
-test/unit/cluster/loop-versions.test.ts:
+test/unit/controllers/cluster/loop/versions.test.ts:
   - 3.7 starts only after a raft snapshot, which replaces the log of 3.5
   - a downgrade is enabled in etcd before the first member changes
   - no member is replaced during a downgrade
-test/unit/cluster/medium-rules.test.ts:
+test/unit/controllers/cluster/medium-rules.test.ts:
   - a new member on an old medium never joins
   - a Pod in memory without a PVC is not a leftover
   - a learner in memory needs its Pod, and a learner on a volume its PVC
   - the medium is noted before a member starts
   - first members count on the medium that they have
   - a cluster with old PVCs is deleted together with them
-test/unit/cluster/medium.test.ts:
+test/unit/controllers/cluster/medium.test.ts:
   - the medium is known for each member
   - a ticket is enough to know the medium
   - with an old ticket, members are on volumes if the cluster has PVCs
@@ -233,91 +233,91 @@ test/unit/cluster/medium.test.ts:
   - members on another medium are replaced
   - the plan says why a replacement waits
   - no cluster with data in memory is hibernated
-test/unit/cluster/memory-down.test.ts:
+test/unit/controllers/cluster/memory-down.test.ts:
   - during a downgrade, no Pod in memory is replaced
   - the same for a restart that an EtcdOperation asks for
   - a change never ends a Pod with data in memory
-test/unit/cluster/observe-connections.test.ts:
+test/unit/controllers/cluster/observe-connections.test.ts:
   - a learner has the time to hear its announcement
-test/unit/cluster/observe.test.ts:
+test/unit/controllers/cluster/observe.test.ts:
   - a Pod on a volume that lost its labels is found by its name
   - a PVC gets its labels back, so that a later cluster with the same name finds the data
-test/unit/cluster/observed-facts.test.ts:
+test/unit/controllers/cluster/observed-facts.test.ts:
   - an old result of the probes is recognized
-test/unit/cluster/only-volume.test.ts:
+test/unit/controllers/cluster/only-volume.test.ts:
   - no member is replaced for a volume that can grow
   - no member is replaced for a volume that cannot grow, with updatePolicy InPlace
-test/unit/cluster/placement.test.ts:
+test/unit/controllers/cluster/placement.test.ts:
   - an affinity that is met replaces no member
   - an unknown operator in an affinity replaces no member
-test/unit/cluster/plan.test.ts:
+test/unit/controllers/cluster/plan.test.ts:
   - what is refused does not hold up those who mend
-test/unit/cluster/reconcile.test.ts:
+test/unit/controllers/cluster/reconcile.test.ts:
   - 'an act needs live reads: a remembered view is good enough to stay settled only'
   - a step that cannot be undone needs consistent lists
   - a look longer ago than a minute says nothing of now
-test/unit/cluster/report.test.ts:
+test/unit/controllers/cluster/report.test.ts:
   - the size in the spec is never lower than the volumes of the voters
-test/unit/cluster/restart.test.ts:
+test/unit/controllers/cluster/restart.test.ts:
   - an operation that is complete or deleted restarts nothing
-test/contract/etcd-tokens.contract.ts:
+test/contract/etcd/etcd-tokens.contract.ts:
   - after any restore or recovery, an old simple token is refused at once
   - restored data starts above the raft index of its snapshot and of the replaced cluster, whatever the clock says
 test/unit/etcd/first-index.test.ts:
   - restores in a row never put the raft index ahead of the clock
   - a wrong clock never gives a raft index that a float cannot hold
-test/unit/cluster/highest-index.test.ts:
+test/unit/controllers/cluster/highest-index.test.ts:
   - the status keeps the raft index of members that no longer answer
-test/unit/cluster/restore-source.test.ts:
+test/unit/controllers/cluster/restore-source.test.ts:
   - a growing raft index does not start a restore again
   - without a choice of a person, verified snapshots go first
   - the snapshot of another etcd cluster never comes back by itself
   - a cluster that began with a snapshot goes back only to that one
   - the operator also looks for snapshots if the data was in memory
-test/unit/cluster/rules/addresses.test.ts:
+test/unit/controllers/cluster/rules/addresses.test.ts:
   - the Service of a member that the operator deletes is not created again
-test/unit/cluster/rules/alarms.test.ts:
+test/unit/controllers/cluster/rules/alarms.test.ts:
   - the alarm ends only when all members that serve have the same data
   - the alarm stays while clients possibly use a member that was not compared
-test/unit/cluster/rules/authentication.test.ts:
+test/unit/controllers/cluster/rules/authentication.test.ts:
   - authentication waits until every member knows the operator
   - passwords never cross the network in plain text
-test/unit/cluster/rules/bootstrap.test.ts:
+test/unit/controllers/cluster/rules/bootstrap.test.ts:
   - the status says that the first members are final, before the first of them can start
-test/unit/cluster/rules/corrupt-members.test.ts:
+test/unit/controllers/cluster/rules/corrupt-members.test.ts:
   - 'a voter whose data differs is not dead: who is right is not known'
   - a corrupt member stays while another voter is not healthy
   - one look passes between the new leader and the removal
   - a learner that has possibly copied wrong data leaves first
   - 'with onCorruption: Report, no member is replaced'
   - without a majority, only a person says whose data is wrong
-test/unit/cluster/rules/defragmentation.test.ts:
+test/unit/controllers/cluster/rules/defragmentation.test.ts:
   - a restart that did not help is not repeated at once
   - unused space is no reason for a restart outside of the windows
   - data in memory is not lost for unused space
   - an operation that is possibly refused does not begin
-test/unit/cluster/rules/defragmenting.test.ts:
+test/unit/controllers/cluster/rules/defragmenting.test.ts:
   - a member that defragments is not down
-test/unit/cluster/rules/deletion.test.ts:
+test/unit/controllers/cluster/rules/deletion.test.ts:
   - old PVCs stay when the cluster is deleted with its PVCs
   - 'whenDeleted: Retain keeps all PVCs, also when it is set while the cluster is being deleted'
   - cascade=orphan keeps all PVCs
   - the finalizer is removed when all PVCs are being deleted
   - a PVC with wrong data is not deleted with the cluster
-test/unit/cluster/rules/departures-serving.test.ts:
+test/unit/controllers/cluster/rules/departures-serving.test.ts:
   - those that stay are connected before one goes
   - of those that are too many the unhealthy go first
   - of those that are too many the leader goes last
   - zones stay evenly filled
   - who was chosen to go is chosen again
   - no member is replaced for its version while another must leave
-test/unit/cluster/rules/departures.test.ts:
+test/unit/controllers/cluster/rules/departures.test.ts:
   - a lost voter that may run is not removed while the others are no quorum without it
   - a voter that the spec keeps from running is not dead
   - 'a claim is gone when it was asked for by name: a list proves nothing'
-test/unit/cluster/rules/different-data.test.ts:
+test/unit/controllers/cluster/rules/different-data.test.ts:
   - a person is asked only after a false alarm would have ended
-test/unit/cluster/rules/downgrade.test.ts:
+test/unit/controllers/cluster/rules/downgrade.test.ts:
   - no member joins during a downgrade
   - a member that lost its volume is replaced before the downgrade continues
   - 'the same if all other members have the older version: etcd waits for all members'
@@ -327,84 +327,84 @@ test/unit/cluster/rules/downgrade.test.ts:
   - new members get the version of the oldest voter
   - 'only voters that stay count: the cluster version rises when the others leave'
   - for a member that is changing its version, the newer version counts
-test/unit/cluster/rules/finalizer.test.ts:
+test/unit/controllers/cluster/rules/finalizer.test.ts:
   - no finalizer is set on a cluster that is being deleted
-test/unit/cluster/rules/first-members.test.ts:
+test/unit/controllers/cluster/rules/first-members.test.ts:
   - no other first members are chosen after one has possibly started
   - first members that pull an image or get a volume are waited for
   - the scheduler has some time to find a node for a first member
   - a status without the other notes is enough to keep the first members
-test/unit/cluster/rules/health.test.ts:
+test/unit/controllers/cluster/rules/health.test.ts:
   - a connection that has led nowhere for long is none
   - a member that possibly defragments at its start is not down
-test/unit/cluster/rules/images-uncheckable.test.ts:
+test/unit/controllers/cluster/rules/images-uncheckable.test.ts:
   - no member is the trial of an image while a voter is unwell
-test/unit/cluster/rules/images.test.ts:
+test/unit/controllers/cluster/rules/images.test.ts:
   - an image is checked on the node before the member stops
   - a downgrade starts only after the images are checked
   - an image contains the version that its tag names
   - all images are checked before an upgrade starts
   - a new spec needs a new check
-test/unit/cluster/rules/integrity.test.ts:
+test/unit/controllers/cluster/rules/integrity.test.ts:
   - a member that failed the check is compared, also if it passes a later one
   - more than half of all voters decide which data is right
   - no member joins before the data was compared
   - a difference counts only after it has lasted
-test/unit/cluster/rules/invalid-spec.test.ts:
+test/unit/controllers/cluster/rules/invalid-spec.test.ts:
   - no cluster is created with an invalid spec
-test/unit/cluster/rules/latches.test.ts:
+test/unit/controllers/cluster/rules/latches.test.ts:
   - who answers is who the list says
   - who answers is of this cluster
-test/unit/cluster/rules/leadership.test.ts:
+test/unit/controllers/cluster/rules/leadership.test.ts:
   - data in memory is no price for a connection
   - nobody is started anew for a connection while etcd refuses nothing
   - leadership does not go from one cordoned node to another
   - leadership stays where one that has just started finds it
   - a leader is mistaken only after a while
-test/unit/cluster/rules/learners.test.ts:
+test/unit/controllers/cluster/rules/learners.test.ts:
   - a learner in an idle cluster gets the log entry that it waits for
   - the operator writes no entry while clients write
   - the operator does not write entries for ever
   - a second voter is connected with the only one
-test/unit/cluster/rules/leftovers.test.ts:
+test/unit/controllers/cluster/rules/leftovers.test.ts:
   - a claim goes after its Pod
   - that a member was removed by hand is noted before its Pod goes
   - a claim or volume that is not the one that the member ran on is kept
-test/unit/cluster/rules/membership.test.ts:
+test/unit/controllers/cluster/rules/membership.test.ts:
   - somebody's learner has half a minute to start
-test/unit/cluster/rules/name-conflict.test.ts:
+test/unit/controllers/cluster/rules/name-conflict.test.ts:
   - the operator creates nothing while another object has a name that the cluster needs
-test/unit/cluster/rules/new-members.test.ts:
+test/unit/controllers/cluster/rules/new-members.test.ts:
   - a learner that was removed before it started is no new member
   - a new member gets another PVC when the storage in the spec changes
   - a new member that is not ready follows the spec
   - a new member that is never ready needs a person
-test/unit/cluster/rules/old-members.test.ts:
+test/unit/controllers/cluster/rules/old-members.test.ts:
   - while the end of old members is refused, no rule creates their Pods again
   - a Pod on a node that does not answer is awaited, unless a person gave up its member
   - the log of an old member is read only after its end
-test/unit/cluster/rules/places.test.ts:
+test/unit/controllers/cluster/rules/places.test.ts:
   - a new member gets no Pod before every known member has a node
   - a member without a node has no connections, whatever old reports say
   - a member with a ticket is no new member, also without a membership list
   - a PVC that is noted as used belongs to no new member
-test/unit/cluster/rules/pods.test.ts:
+test/unit/controllers/cluster/rules/pods.test.ts:
   - a volume under the same claim that is another one is not its own
   - a voter whose volume is gone is lost
   - a Pod that does not run is replaced only if no member runs with the same spec
   - a new Pod has the noted version
-test/unit/cluster/rules/quorum-lost.test.ts:
+test/unit/controllers/cluster/rules/quorum-lost.test.ts:
   - the operator asks to delete a cluster only after it has looked for snapshots
-test/unit/cluster/rules/quorum.test.ts:
+test/unit/controllers/cluster/rules/quorum.test.ts:
   - a person hears about Pods that no node takes
   - members that ask for a user do not count as lost
   - the status does not blame the network when TLS fails
-test/unit/cluster/rules/recover-quorum-asked.test.ts:
+test/unit/controllers/cluster/rules/recover-quorum-asked.test.ts:
   - an operation that has waited gives up no member in a later outage
   - a survivor that was chosen does not replace a member that has come back since
   - a member that was given up and has come back since is not left out
   - a survivor that was chosen does not replace members that have accepted writes since
-test/unit/cluster/rules/recover-quorum.test.ts:
+test/unit/controllers/cluster/rules/recover-quorum.test.ts:
   - a member that can come back is given up only by name
   - members that are a quorum are never given up
   - only a person continues without members that the operator does not know
@@ -429,41 +429,41 @@ test/unit/cluster/rules/recover-quorum.test.ts:
   - the newest etcd reads the data that is left
   - the spec decides only after its time
   - a snapshot comes back by itself only if no member has data
-test/unit/cluster/rules/restore.test.ts:
+test/unit/controllers/cluster/rules/restore.test.ts:
   - a restored member uses TLS from its first start
   - a PVC with the data of a snapshot does not count as unused
   - a PVC that has a volume stays after an edit of the storage
   - the old volume is only read
   - etcd starts alone only on a copy
-test/unit/cluster/rules/retained.test.ts:
+test/unit/controllers/cluster/rules/retained.test.ts:
   - members of several old clusters are not mixed
   - the PVC of a removed member is not taken over
   - a copy of a PVC is not taken over
   - no cluster is created beside the data of an old cluster
   - no cluster is created over its own data when its status is lost
-test/unit/cluster/rules/roles.test.ts:
+test/unit/controllers/cluster/rules/roles.test.ts:
   - clients are let in once the voters are connected with each other
   - clients are let in once the ticket is voided
   - a voter that is cut off lets no client in
   - no election flips the gate
   - probes prove a connection only once their number has stood
-test/unit/cluster/rules/rollout-asked.test.ts:
+test/unit/controllers/cluster/rules/rollout-asked.test.ts:
   - a member that restarted after the request does not restart again
   - a Pod from the same second as the request counts as older
   - a restart needs a new Pod, not a new image
-test/unit/cluster/rules/rollout-down.test.ts:
+test/unit/controllers/cluster/rules/rollout-down.test.ts:
   - a member that was down before the change is replaced as usual
   - a member that is down because of the change is not replaced
   - a member gets a change early only if it has been down for long
   - a Pod on a dead node is not deleted
-test/unit/cluster/rules/rollout-in-place.test.ts:
+test/unit/controllers/cluster/rules/rollout-in-place.test.ts:
   - the first member with a new image must be Ready
   - the probes count only since the last start of the process
   - the next restart does not wait for Ready only if all other members are Ready
   - a member with the old spec must be Ready
   - no image changes while another Pod is being evicted
   - no image changes after an eviction that the operator has not seen
-test/unit/cluster/rules/rollout-new-pods.test.ts:
+test/unit/controllers/cluster/rules/rollout-new-pods.test.ts:
   - no member restarts on a node that accepts no new Pod
   - members on other nodes restart first
   - where an answer of etcd proves nothing about the probes, the kubelet must report Ready
@@ -472,56 +472,56 @@ test/unit/cluster/rules/rollout-new-pods.test.ts:
   - clients reach another member when a Pod ends
   - a Pod that works is deleted only after the disruption is counted
   - a counted Pod is deleted only if no other Pod is counted
-test/unit/cluster/rules/rollout-windows.test.ts:
+test/unit/controllers/cluster/rules/rollout-windows.test.ts:
   - a rollout waits for a maintenance window
   - the replacement of the only voter waits for a maintenance window
   - a replacement that has started does not wait for a window
-test/unit/cluster/rules/rollout-resize.test.ts:
+test/unit/controllers/cluster/rules/rollout-resize.test.ts:
   - a lower memory limit waits for a window, and until the cluster can spare the member
   - a lower memory limit reaches the next member only after 30 s without a kill
   - a member whose heap could not double under a lower memory limit restarts instead
   - a resize stops while a member with the new spec does not work
-test/unit/cluster/rules/rollout.test.ts:
+test/unit/controllers/cluster/rules/rollout.test.ts:
   - the other members are connected before a restart
   - a pause stops the rollout
   - the PodDisruptionBudget must allow a restart
   - Kubernetes has applied the current PodDisruptionBudget
   - an eviction needs a PodDisruptionBudget that allows it
   - no change of the version while the database is full
-test/unit/cluster/rules/scale.test.ts:
+test/unit/controllers/cluster/rules/scale.test.ts:
   - a newcomer whose volume is gone is none
-test/unit/cluster/rules/snapshot-before.test.ts:
+test/unit/controllers/cluster/rules/snapshot-before.test.ts:
   - members with different versions do not wait for a store
   - a member that does not work gets another version only after a snapshot of the others
   - a snapshot from last week does not count
   - an operator that stopped and the next one take one snapshot
-test/unit/cluster/rules/space.test.ts:
+test/unit/controllers/cluster/rules/space.test.ts:
   - the alarm stays while the database of a member is unknown
   - a history that is kept on purpose is not deleted
   - a number of revisions that is kept on purpose is not deleted
   - a database full of live keys is not defragmented in vain
   - clients that delete keys do not keep the operator busy
-test/unit/cluster/rules/storage-file-systems.test.ts:
+test/unit/controllers/cluster/rules/storage-file-systems.test.ts:
   - the kubelet has time to grow a file system
   - the next volume waits until the last file system has grown
   - a Pod whose file system needs a new Pod is replaced first
   - each StorageClass is judged by itself
-test/unit/cluster/rules/storage.test.ts:
+test/unit/controllers/cluster/rules/storage.test.ts:
   - the next volume waits until the last one has grown
   - while a member is down, no other volume grows
   - if one volume cannot grow, no other volume grows
   - the volume of a member that leaves does not grow
   - a volume on which the member never ran does not grow
-test/unit/cluster/rules/stuck-first-members.test.ts:
+test/unit/controllers/cluster/rules/stuck-first-members.test.ts:
   - a new cluster that waits for too long needs a person
   - a new cluster whose members end again and again needs a person
   - a cluster whose first members are silent is given up only if none of them has any data
   - first members have some time to find each other
-test/unit/cluster/rules/unstarted-learner.test.ts:
+test/unit/controllers/cluster/rules/unstarted-learner.test.ts:
   - the data of an earlier member is kept when the learner on its PVC is removed
-test/unit/cluster/rules/versions-of-images.test.ts:
+test/unit/controllers/cluster/rules/versions-of-images.test.ts:
   - a new image that a person gave one Pod is not the version of the cluster
-test/unit/cluster/rules/versions.test.ts:
+test/unit/controllers/cluster/rules/versions.test.ts:
   - a raft snapshot counts only if it is newer than the cluster version
   - 3.6 starts only after a raft snapshot, which replaces the log of 3.4
   - the next minor waits until the cluster version has risen
@@ -535,26 +535,26 @@ test/unit/cluster/rules/versions.test.ts:
   - the operator does not wait for a process that no kubelet ends
   - the next restart waits until the kubelet has ended the old process
   - the version is noted before the image changes
-test/unit/cluster/steps.test.ts:
+test/unit/controllers/cluster/steps.test.ts:
   - whether it may still write is asked before each step
-test/unit/cluster/timers.test.ts:
+test/unit/controllers/cluster/timers.test.ts:
   - what is seen while paused does not count
   - what was not seen at one look begins anew
-test/unit/cluster/tls-steps.test.ts:
+test/unit/controllers/cluster/tls-steps.test.ts:
   - at most one member listens elsewhere than the list says
   - at most one member listens elsewhere after all Pods are lost
   - a Pod with TLS waits for its CAs
-test/unit/cluster/tls.test.ts:
+test/unit/controllers/cluster/tls.test.ts:
   - members do not restart when another CA issues certificates
   - members are seen to show a new certificate before they forget the former CA
   - a CA that somebody wrote into its Secret issues nothing before every member trusts it
   - the CA outlives the EtcdCluster together with the PVCs
-test/unit/cluster/trial.test.ts:
+test/unit/controllers/cluster/trial.test.ts:
   - a spec that has failed is tried on one member only
   - Pods that are lost after a failed change follow the last spec that ran
   - a member that lost its node or its volume does not stop the rollout
   - Pods of the last spec are not replaced by Pods of a failed spec
-test/unit/cluster/volumes.test.ts:
+test/unit/controllers/cluster/volumes.test.ts:
   - members get a larger quota while the database is full
   - a Pod is created for the volume that its member has
   - no member restarts for a quota that its volume cannot hold
@@ -564,31 +564,31 @@ test/unit/cluster/volumes.test.ts:
   - members are replaced only with updatePolicy Replace
   - a member whose volume is on a wrong node is replaced
   - a pause of the rollout stops replacements
-test/unit/cluster/what-to-read.test.ts:
+test/unit/controllers/cluster/what-to-read.test.ts:
   - the operator looks for the PVC of each member that can have one
-test/unit/desired/objects.test.ts:
+test/unit/controllers/cluster/desired/objects.test.ts:
   - no PVC has a label by which Argo CD deletes it
-test/unit/desired/pod.test.ts:
+test/unit/controllers/cluster/desired/pod.test.ts:
   - the kubelet lets a member live that defragments
-test/unit/cluster/history.test.ts:
+test/unit/controllers/cluster/history.test.ts:
   - an old note never says that the cluster is backed up
   - the history learns of a member with other data, and of its last good revision
-test/unit/history/bases.test.ts:
+test/unit/controllers/history/bases.test.ts:
   - a snapshot follows at once when a member had other data
   - the operator never deletes the base of the oldest moment
-test/unit/history/recorder.test.ts:
+test/unit/controllers/history/recorder.test.ts:
   - the recorder leaves a dead node after 30 s, whatever the spec tolerates
   - a recorder that hangs on a dead node does not block the next one
   - a hibernation ends the recorder only after the members, and after the store has their last writes
   - on a ReadWriteOnce volume, other agents run on the node of the recorder
   - a recorder never takes a ReadWriteOncePod volume away from snapshots and restores
   - the recorder gives way to a restore that finds no node, for a minute
-test/unit/history/report.test.ts:
+test/unit/controllers/history/report.test.ts:
   - a recorder that falls silent is late, whatever it said last
   - a hibernation does not make a late history good
   - a recorder with a wrong clock never makes BackedUp True
   - an outdated recorder counts until its Pod is gone
-test/unit/schedule/bases.test.ts:
+test/unit/controllers/schedule/bases.test.ts:
   - no retention deletes the base of the oldest moment
   - no retention deletes the base that the recorder moves on to
   - no retention deletes the base that ends an interruption
@@ -598,7 +598,7 @@ test/unit/kube/client.test.ts:
   - a list from a cache has all own writes
   - nothing is written shortly before the lease may pass
   - only the very object that was seen is deleted
-test/unit/kube/lease.test.ts:
+test/unit/kube/sharding/lease.test.ts:
   - what the last operator has seen counts for 15 s
   - what an earlier operator has seen does not count
   - a note does not count for a replica that was out of touch
@@ -609,48 +609,48 @@ test/unit/kube/lease.test.ts:
   - a share whose move can still arrive does not open again
   - the table of shares changes only as it was read
   - after a deletion of the Lease, replicas wait for those that have not noticed it
-test/unit/kube/lease-older.test.ts:
+test/unit/kube/sharding/lease-older.test.ts:
   - the table of shares is void while an older operator holds the Lease
   - no replica renews the Lease of an older operator
 test/unit/kube/watcher.test.ts:
   - a watch that ends among its first events forgets no object
 test/unit/kube/known-versions.test.ts:
   - a list from a cache has the last writes of the replica that had the share before
-test/unit/cluster/shares.test.ts:
+test/unit/controllers/cluster/shares.test.ts:
   - no pass begins outside of the open shares
-test/unit/cluster/visit.test.ts:
+test/unit/controllers/cluster/visit.test.ts:
   - only the replica that works on a cluster makes its members compare their data
-test/unit/kube/namespace-leases.test.ts:
+test/unit/kube/sharding/namespace-leases.test.ts:
   - no Lease in default stops the work in another namespace
   - of two operators for all namespaces, one does nothing at all
   - no write begins where another operator can work
   - a renewal that shortens the Lease of a namespace counts also without an answer
-test/unit/operation/come-back.test.ts:
+test/unit/controllers/operation/come-back.test.ts:
   - an operation that came back from a backup changes nothing
-test/unit/operation/controller.test.ts:
+test/unit/controllers/operation/controller.test.ts:
   - one operator works in a namespace
-test/unit/operation/on-members.test.ts:
+test/unit/controllers/operation/on-members.test.ts:
   - no rule works on an operation that waits to begin
-test/unit/operation/recover-quorum.test.ts:
+test/unit/controllers/operation/recover-quorum.test.ts:
   - the old PVC is used only if no member has data
 test/unit/pki/authority.test.ts:
   - a CA is used only when every member trusts it
   - a CA is trusted while a member shows a certificate of it
 test/unit/pki/renewal.test.ts:
   - a certificate is renewed before its end
-test/unit/schedule/loop.test.ts:
+test/unit/controllers/schedule/loop.test.ts:
   - a run has one snapshot, also after an operator that stopped
   - a snapshot of an earlier cluster does not count as a backup of this one
   - a snapshot keeps what a person has corrected in it
   - a snapshot stays while its data is being restored
-test/unit/schedule/plan.test.ts:
+test/unit/controllers/schedule/plan.test.ts:
   - corrupt snapshots do not replace good ones
   - the snapshots of a deleted cluster stay
-test/unit/snapshot/come-back.test.ts:
+test/unit/controllers/snapshot/come-back.test.ts:
   - an EtcdSnapshot that came back never saves a cluster
   - an EtcdSnapshot that came back never deletes its data
   - a copy of an attempt never deletes the data of its original
-test/unit/snapshot/deletion.test.ts:
+test/unit/controllers/snapshot/deletion.test.ts:
   - the data of snapshots outlives the namespace
   - the data of snapshots outlives the CRD
   - in doubt the data of a snapshot stays
@@ -661,16 +661,16 @@ test/unit/snapshot/deletion.test.ts:
   - a corrupt snapshot does not make an older good one worthless
   - a snapshot has its finalizer before the first byte is stored
   - a snapshot that is deleted before it is complete leaves nothing in the store
-test/unit/snapshot/many.test.ts:
+test/unit/controllers/snapshot/many.test.ts:
   - a newer snapshot that the operator only remembers does not let the newest one be deleted
-test/unit/snapshot/members.test.ts:
+test/unit/controllers/snapshot/members.test.ts:
   - no snapshot is taken of a member that clients cannot use
   - no snapshot is taken while nobody knows whose data is right
-test/unit/snapshot/taking.test.ts:
+test/unit/controllers/snapshot/taking.test.ts:
   - the status says where the agent has put the data, and not where the spec wants it now
   - data without the encryption that the spec asks for is no complete snapshot
   - one agent works on a snapshot at a time
-test/unit/snapshot/verifying.test.ts:
+test/unit/controllers/snapshot/verifying.test.ts:
   - a snapshot of one cluster never counts for another one
   - a snapshot is complete only after its restore had the same data
   - a snapshot with other data is not tried again until it seems good
@@ -681,14 +681,14 @@ test/unit/stores/s3-answers.test.ts:
   - a part of a list never counts as the whole
   - nothing outside of a prefix is listed, and so deleted
   - cleaning never ends the upload of another snapshot
-test/unit/user/authorities.test.ts:
+test/unit/controllers/user/authorities.test.ts:
   - members show no certificate of a CA that the Secret of an EtcdUser lacks
   - members forget no CA while the certificate of an EtcdUser comes from it
-test/unit/user/refusals.test.ts:
+test/unit/controllers/user/refusals.test.ts:
   - no EtcdUser gets a Secret while authentication is off, or from notes about another etcd cluster
   - the operator writes no Secret that it has not created for this EtcdUser
   - the status of an EtcdUser tells nothing about a cluster that delegates nothing to it
-test/unit/user/secret.test.ts:
+test/unit/controllers/user/secret.test.ts:
   - the certificate of an EtcdUser has exactly its name
   - an EtcdUser gets no certificate of a CA that members do not trust
   - the hour of a former password begins only when the Secret has the next one
@@ -696,13 +696,13 @@ test/unit/values/retention.test.ts:
   - retention keeps the newest snapshot of each etcd cluster
   - retention keeps the newest verified snapshot
   - retention deletes nothing in an unknown time zone
-test/unit/agent/require-auth.test.ts:
+test/unit/agent/restore/require-auth.test.ts:
   - data without authentication never becomes that of a member whose cluster has tenants
-test/unit/cluster/loop-tenants.test.ts:
+test/unit/controllers/cluster/loop/tenants.test.ts:
   - authentication stays on until the users of other namespaces have gone
   - no restore turns authentication off while delegations or certificates of tenants exist
   - a restore begins again if delegations come after its data was checked
-test/contract/history-faults.contract.ts:
+test/contract/history/history-faults.contract.ts:
   - a history never continues behind a revision that a member leaves out
   - a recorder whose memory is full takes only a few answers of its watch ahead
   - a history never continues on volumes that went back in time
@@ -718,7 +718,7 @@ test/unit/agent/history/keeper.test.ts:
   - the status offers no time whose base needs a newer etcd or another key
 test/unit/agent/history/recovery-windows.test.ts:
   - a time that a wrong clock has shown is not restored
-test/contract/history-overlap.test.ts:
+test/contract/history/history-overlap.test.ts:
   - after a clock that was ahead, new writes have the right time
   - a recorder that returns from a lost node hides no later write
 test/unit/agent/history/segment.test.ts:
@@ -731,33 +731,33 @@ test/unit/agent/history/stretches.test.ts:
   - a time at which the recorder was behind is not restored
   - the time of a segment never goes back
   - what a member with other data has sent is not restored
-test/contract/etcd-mixed.test.ts:
+test/contract/etcd/etcd-mixed.test.ts:
   - no call of operator, recorder or feeder crashes an old member during an upgrade from 3.4
   - no AuthStatus is sent after a downgrade to 3.4 has begun
-test/contract/etcd-feeder.contract.ts:
+test/contract/standby/etcd-feeder.contract.ts:
   - an entry that makes no revision stops the replay
   - no write of a client gets into a replay
-test/contract/etcd-moments.contract.ts:
+test/contract/history/etcd-moments.contract.ts:
   - a restore to a moment brings back no password that the newest snapshot has replaced
   - a replay with another hash than the history never becomes the data of a member
   - an outage of the store never shortens a restore
   - a revision that came after the operation never replaces the data
   - an alarm in the snapshot drops no write of the history
-test/unit/agent/choose-moment.test.ts:
+test/unit/agent/replay/choose-moment.test.ts:
   - a time that came after the operation never replaces the data
   - a restore never chooses between two clusters that ran at the same time
   - a snapshot leads only into its own one of two histories with the same cluster ID
   - the newest moment is not that of an empty cluster with the same name
   - the newest moment is not older than the newest snapshot
   - writes behind an interruption are not left out without a word
-test/unit/agent/plain-file.test.ts:
+test/unit/agent/restore/plain-file.test.ts:
   - a plain file that is cut, or has a wrong digest, is refused
-test/contract/crd-restore.test.ts:
+test/contract/crd/crd-restore.test.ts:
   - a restore in place to a moment always skips revisions
-test/unit/cluster/last-moment.test.ts:
+test/unit/controllers/cluster/last-moment.test.ts:
   - a cluster that goes back to the moment of its start always skips revisions
   - a cluster that goes back to its origin gets no later writes of another cluster
-test/unit/cluster/loop-restore-moment.test.ts:
+test/unit/controllers/cluster/loop/restore-moment.test.ts:
   - after a takeover, the operator restores the old cluster only if a person asks
   - a new cluster with a moment and a short jump warns of watches that miss changes
   - the newest moment in place has the writes up to the end of the old members
@@ -766,23 +766,23 @@ test/unit/cluster/loop-restore-moment.test.ts:
 test/unit/crd/access.test.ts:
   - An EtcdUser gets no key outside of its delegation. Ranges count by bytes, with the end outside.
   - From another namespace, a cluster that does not exist gives the same answer as one that delegates nothing.
-test/unit/cluster/loop-replaced.test.ts:
+test/unit/controllers/cluster/loop/replaced.test.ts:
   - the operator never ends the fence of a switch, also not while it cannot read the roles
   - the alarm CORRUPT without the role of a fence is real corruption
   - a cluster from which another one has taken over starts no member again
-test/contract/history-replaced.test.ts:
+test/contract/history/history-replaced.test.ts:
   - the recorder stops the writes of a cluster whose history has replaced.json, at its start and after an upload
   - replaced.json of another cluster stops nothing
   - a replay brings no role of a fence
-test/contract/history-trial.test.ts:
+test/contract/history/history-trial.test.ts:
   - a trial replays the hours behind an older snapshot, and finds a wrong hash there
-test/unit/history/trials.test.ts:
+test/unit/controllers/history/trials.test.ts:
   - a trial that compared no hash does not claim one
   - a Pod that was stopped is no verdict on the history
-test/contract/plugin-untrusted-text.test.ts:
+test/contract/plugin/plugin-untrusted-text.test.ts:
   - text of a StatefulSet adds no object to the manifest of move-in
   - the holder of a Lease is no option of kubectl
-test/unit/cluster/printed-commands.test.ts:
+test/unit/controllers/cluster/printed-commands.test.ts:
   - text of an owner, a role or a restore adds no word to a command in the status
   - a truncated message has no part of a command
 test/unit/plugin/untrusted-text.test.ts:
@@ -792,18 +792,18 @@ test/unit/plugin/moment.test.ts:
   - a time in the future is refused
 test/unit/plugin/restore-at.test.ts:
   - a moment that the history lacks creates nothing
-test/contract/history-keys.contract.ts:
+test/contract/history/history-keys.contract.ts:
   - a restore of a prefix writes no key outside of it
   - a restore of keys leaves each key alone that somebody has written or deleted since the preview, also after a compaction
   - a write between the read and the write of the agent stays
   - no agent brings a key back twice
   - a restore of keys does not fill the database
   - keys of another EtcdCluster with the same name never come back
-test/unit/operation/keys.test.ts:
+test/unit/controllers/operation/keys.test.ts:
   - no RestoreKeys begins while the agent of a deleted one with its name can still write
   - a dry run never gets an agent that writes
   - a pause stops the agent that writes keys
-test/contract/etcd-takeover.contract.ts:
+test/contract/standby/etcd-takeover.contract.ts:
   - a feeder never leads less than a majority of the members
   - a feeder commits no data that one member lacks
   - a feeder stops for a member that has lost its log
@@ -812,16 +812,16 @@ test/contract/etcd-takeover.contract.ts:
   - no change of a client gets into a copy, also not while the copy answers reads
   - a new feeder does not lead members whose takeover it has committed
   - no vote of the feeder remains after a takeover
-test/unit/agent/followers.test.ts:
+test/unit/agent/replay/followers.test.ts:
   - a feeder believes in a takeover only if the member lists fewer votes
   - a feeder takes no new term on member lists from before the message of a leader
   - a feeder repeats no headers of a message that it has not accepted
-test/unit/cluster/warnings.test.ts:
+test/unit/controllers/cluster/warnings.test.ts:
   - the status warns while a version of etcd or an open peer port defeats authentication
-test/unit/agent/common-log.test.ts:
+test/unit/agent/replay/common-log.test.ts:
   - a new feeder refuses a log that ends before the commit index of another member
   - a feeder refuses members with different cluster IDs
-test/contract/etcd-fence.contract.ts:
+test/contract/standby/etcd-fence.contract.ts:
   - the alarm of a fence never stands without its role, wherever the feeder dies
   - the end of a fence never ends the alarm of real corruption
   - a source with an alarm of others gets no fence
@@ -829,37 +829,37 @@ test/contract/etcd-fence.contract.ts:
   - a copy never fences itself
   - a fence counts only while a write fails
   - no call of an earlier attempt ends the fence of a later one
-test/unit/agent/fence.test.ts:
+test/unit/agent/history/fence.test.ts:
   - a copy never gets the role of a fence
-test/unit/cluster/loop-standby.test.ts:
+test/unit/controllers/cluster/loop/standby.test.ts:
   - the members of a copy elect no leader, and are in no Service for clients
   - no rule about quorum, recovery, restores, space, users or members is asked for a copy
   - no two feeders have the same number
   - a copy keeps its data if the source has another cluster ID, a lower revision or a lower term
   - a PVC without the note Follows is never given up
   - PVCs with the note TakenOver are an ordinary cluster, whatever spec and status say
-test/unit/cluster/rules/copy-members.test.ts:
+test/unit/controllers/cluster/rules/copy-members.test.ts:
   - the PVCs of an earlier copy stay until the new copy has their revision
-test/unit/cluster/rules/feeder.test.ts:
+test/unit/controllers/cluster/rules/feeder.test.ts:
   - an upgrade of the operator costs a copy neither its snapshot nor the connection to its fenced source
   - an outdated feeder does not stay at a source with an early patch of 3.4
-test/unit/cluster/loop-standby-users.test.ts:
+test/unit/controllers/cluster/loop/standby-users.test.ts:
   - after a takeover, clients without a certificate get in, and no member restarts
-test/unit/cluster/beside-standby.test.ts:
+test/unit/controllers/cluster/beside-standby.test.ts:
   - a copy accepts no operation but Switch, and gives no snapshot and no history
-test/unit/cluster/rules/faults.test.ts:
+test/unit/controllers/cluster/rules/faults.test.ts:
   - a test ends a leader only while at least three voters all serve, with their data on disks
   - a test ends no leader outside of the maintenance windows, unless it says so
-test/unit/operation/check-refusals.test.ts:
+test/unit/controllers/operation/check-refusals.test.ts:
   - a test that could fill the database does not begin
   - a test with faults does not wait more than 10 minutes for its cluster
-test/unit/operation/loop-check.test.ts:
+test/unit/controllers/operation/loop-check.test.ts:
   - each fault of a test happens once
   - no key of a test stays, also if its agent dies or its operation is deleted
-test/contract/check.contract.ts:
+test/contract/etcd/check.contract.ts:
   - the operator deletes no key but those of tests, and at most 1,000 in one request
   - the agent of a test writes to no other cluster
-test/unit/cluster/loop-switch.test.ts:
+test/unit/controllers/cluster/loop/switch.test.ts:
   - the phase is in the status before the feeder gets its order, and the finalizer before the fence
   - each PVC has the note TakenOver before the promotion
   - no client is let in before the members have taken over
@@ -867,35 +867,35 @@ test/unit/cluster/loop-switch.test.ts:
   - a switch is taken back after 10 s
   - a switch is complete only when the source no longer answers
   - a Service that has moved stays with the members, and outlives the old EtcdCluster
-test/unit/cluster/loop-switch-losses.test.ts:
+test/unit/controllers/cluster/loop/switch-losses.test.ts:
   - a switch is taken back also after the loss of PVCs
   - a takeover passes over a member only if its data is lost
   - after the loss of most members in a takeover, the status offers the source only if no client was let in
-test/unit/cluster/loop-switch-services.test.ts:
+test/unit/controllers/cluster/loop/switch-services.test.ts:
   - a Service that the operator is not allowed to change stops the switch before the fence
   - an old Pod that the operator is not allowed to delete stops the switch before the fence
-test/unit/cluster/rules/switch.test.ts:
+test/unit/controllers/cluster/rules/switch.test.ts:
   - the switch of a deleted operation is taken back, also if another one has its name and its age
   - the members do not take over if the source has accepted a write behind the fence
   - a Switch runs once, for its cluster ID, and begins within a minute or never
   - a fence that arrives after the take-back is ended, and that of a takeover never
-test/unit/cluster/rules/takeover.test.ts:
+test/unit/controllers/cluster/rules/takeover.test.ts:
   - an old Pod is deleted only if it answered as the source, has a PVC, and has no owner that creates it again
-test/unit/cluster/many-clusters.test.ts:
+test/unit/controllers/cluster/many-clusters.test.ts:
   - a repair waits for no creation, and for no healthy cluster
-test/unit/cluster/many-creations.test.ts:
+test/unit/controllers/cluster/many-creations.test.ts:
   - a cluster that finds PVCs of an earlier one waits for no turn
-test/unit/kube/overload.test.ts:
+test/unit/kube/queue/overload.test.ts:
   - the renewal of a Lease waits for no other request
-test/unit/cluster/ready-to-switch.test.ts:
+test/unit/controllers/cluster/ready-to-switch.test.ts:
   - no switch begins from an EtcdCluster that is not paused, or with a Service of another application
   - the status names the writes that the source has accepted after the takeover
   - no switch begins while the members have no room for writes
   - no switch begins that would give root another password than the one that the feeder logs in with
-test/contract/standby-move.contract.ts:
+test/contract/standby/standby-move.contract.ts:
   - a move loses no acknowledged write, and no password that was changed while the copy followed
   - a client with a simple token of the source logs in again at the copy
-test/contract/standby-faults.test.ts:
+test/contract/standby/standby-faults.test.ts:
   - an order that arrives late never fences after a TakeBack, and never ends a later fence
   - a feeder that could not reach the source for 10 s does not fence it afterwards
   - a copy with other data than its source does not take over
@@ -903,22 +903,22 @@ test/contract/standby-faults.test.ts:
   - a lease that was granted or ended in the last moment is so at the copy
   - a copy gets no entry of a source with another cluster ID, a lower revision, a lower term or another history
   - members with different data get no entry
-test/contract/standby-attempts.test.ts:
+test/contract/standby/standby-attempts.test.ts:
   - a feeder that was cut off with the order TakeBack does not open the source after a later takeover
   - the time that the order Fence has spent on its way counts for its expiry
   - the order EndFence never ends a later fence
-test/contract/standby-cutover.test.ts:
+test/contract/standby/standby-cutover.test.ts:
   - the fence ends also where a health check admits no new connection
   - a source that answers only over an open connection is not silent
   - a full copy is defragmented before the fence
-test/contract/standby-rights.test.ts:
+test/contract/standby/standby-rights.test.ts:
   - a cutover copies no change of users that the source has not checked
   - the oldest voter decides whether the source checks rights behind the fence
-test/contract/standby-source.test.ts:
+test/contract/standby/standby-source.test.ts:
   - the password of a source goes over https if any of its URLs has https
-test/unit/agent/feed-parts.test.ts:
+test/unit/agent/standby/feed-parts.test.ts:
   - only a client with the key gets the base, and gives orders
-test/unit/cluster/loop-network-policy.test.ts:
+test/unit/controllers/cluster/loop/network-policy.test.ts:
   - a new cluster gets no Pod before its NetworkPolicy exists
   - a NetworkPolicy that cannot be read or written stops no repair
   - the operator neither changes nor deletes a foreign NetworkPolicy
@@ -926,15 +926,15 @@ test/unit/cluster/loop-network-policy.test.ts:
   - the status names a NetworkPolicy before the operator creates it
   - a cluster without a NetworkPolicy makes no request for policies
   - the operator is ready without the permissions for NetworkPolicies
-test/unit/cluster/rules/network-policy.test.ts:
+test/unit/controllers/cluster/rules/network-policy.test.ts:
   - a refused NetworkPolicy does not prolong a cutover
-test/unit/cluster/network-policy-access.test.ts:
+test/unit/controllers/cluster/network-policy-access.test.ts:
   - an empty list of the NetworkPolicy admits nobody
   - clients and delegated namespaces get only the client port
   - a wildcard delegation admits only namespaces with an accepted EtcdUser
   - peer and feeder ports admit only the Pods of the cluster and of the operator
   - a tenant keeps its network access while EtcdUsers cannot be listed
-test/unit/cluster/loop-rest.test.ts:
+test/unit/controllers/cluster/loop/rest.test.ts:
   - a rest ends when an answer of a member differs
   - no cluster rests beyond a time at which its plan changes
   - no cluster rests while it has an object that no watch reports
@@ -943,11 +943,11 @@ test/unit/process/finished-objects.test.ts:
 test/unit/kube/limits.test.ts:
   - a list ends at its limit, before it is in memory
   - one namespace does not take the workers of the others
-test/unit/cluster/limits.test.ts:
+test/unit/controllers/cluster/limits.test.ts:
   - a cluster that the operator has worked on is never refused for the limit of its namespace
 test/unit/crd/destination-policy.test.ts:
   - a restricted restore names nothing outside of the prefix
-test/unit/snapshot/restricted.test.ts:
+test/unit/controllers/snapshot/restricted.test.ts:
   - no agent takes a snapshot of a restricted cluster to another destination, or for other recipients
   - the annotation of an EtcdSnapshot leads no agent to a forbidden store
   - a missing or deleted cluster does not lift a restriction
@@ -955,5 +955,5 @@ test/unit/snapshot/restricted.test.ts:
   - an edited clusterName leads no agent of a restricted cluster to a forbidden store
   - a restriction keeps no stored snapshot from its restore or its deletion
   - a restricted cluster chooses no snapshot of another cluster in a foreign store by itself
-test/unit/operation/loop-restricted.test.ts:
+test/unit/controllers/operation/loop-restricted.test.ts:
   - no restore in place reads from a store that the cluster forbids

@@ -70,7 +70,7 @@ Examples
     summary: 'gives the plan one fault after another: simulated clusters must notice each',
     text: `Usage: npm run mutants [-- --only NAME]
 
-A saboteur (test/worlds/saboteurs/) is the real plan with one fault. The command runs each saboteur
+A saboteur (test/simulation/mutants/) is the real plan with one fault. The command runs each saboteur
 in simulated clusters, and their judges must notice it. With the real plan, the same clusters must
 find nothing. The exit code is 1 if a saboteur stays unnoticed.
 

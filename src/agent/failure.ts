@@ -1,6 +1,6 @@
 // What stops the agent, as an answer to the operator.
 import { EtcdError, StoreError, type StoreCode } from '../errors.ts';
-import type { Answer, FailureReason } from './task.ts';
+import type { Answer, FailureReason } from './protocol/task.ts';
 
 /** An end that the operator has a reason for. */
 export class Failure extends Error {

@@ -1,11 +1,11 @@
 // The first step of a restore from a store: brings a database to the volume of the member.
 import { restorePaths } from '../etcd/restore.ts';
-import { download, emptyFolder, type FetchTools } from './download.ts';
-import { findSnapshot } from './find-snapshot.ts';
-import { fetchFile } from './plain-file.ts';
+import { download, emptyFolder, type FetchTools } from './restore/download.ts';
+import { findSnapshot } from './restore/find-snapshot.ts';
+import { fetchFile } from './restore/plain-file.ts';
 import { fetchBase } from './replay/fetch-base.ts';
-import { noteSource, restoredBefore } from './restored-volume.ts';
-import type { Answer, FetchTask } from './task.ts';
+import { noteSource, restoredBefore } from './formats/restored-volume.ts';
+import type { Answer, FetchTask } from './protocol/task.ts';
 
 export type { FetchTools };
 

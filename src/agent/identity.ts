@@ -7,7 +7,7 @@ import type { Identity, Login } from '../etcd/credentials.ts';
 import { identityPaths } from '../etcd/tls-arguments.ts';
 import { earlierMs } from '../pki/authority.ts';
 import { issueAuthority, issueLeaf } from '../pki/issue.ts';
-import { namesIn } from './restored-volume.ts';
+import { namesIn } from './formats/restored-volume.ts';
 
 /** Every `Call` with this identity logs in by itself when its member asks for a user. */
 export async function readIdentity(folder: string): Promise<Identity> {

@@ -3,33 +3,33 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createEtcd } from '../etcd/client.ts';
-import type { Destination } from '../crd/destination.ts';
+import type { Destination } from '../crd/schema/destination.ts';
 import { snapshotOpener } from '../etcd/snapshot.ts';
 import { openStore } from '../stores/open.ts';
 import { usualPatience } from '../stores/patience.ts';
 import { answerTo, Failure } from './failure.ts';
-import type { CheckLine } from './check/check-task.ts';
+import type { CheckLine } from './protocol/check-task.ts';
 import { check } from './check/check.ts';
-import { compareRestored } from './compare-restored.ts';
-import { copyMember, readLogOf, saveCopy } from './copy-member.ts';
+import { compareRestored } from './restore/compare-restored.ts';
+import { copyMember, readLogOf, saveCopy } from './restore/copy-member.ts';
 import { fetchSnapshot } from './fetch-snapshot.ts';
-import { findAgain } from './find-again.ts';
-import { finishRestore } from './finish-restore.ts';
-import type { HistoryLine, RecordTask } from './history/record-task.ts';
+import { findAgain } from './restore/find-again.ts';
+import { finishRestore } from './restore/finish-restore.ts';
+import type { HistoryLine, RecordTask } from './protocol/record-task.ts';
 import { standStill } from './history/follow/gathering.ts';
 import { Recorder, usualPace, usualWaitingBytes } from './history/record/recorder.ts';
 import { reopening } from './history/record/reopening.ts';
 import { readIdentity } from './identity.ts';
-import type { KeysTask } from './keys/keys-task.ts';
+import type { KeysTask } from './protocol/keys-task.ts';
 import { listChanges } from './keys/list-changes.ts';
 import type { KeysTools } from './keys/own-history.ts';
-import type { Patience } from './once-started.ts';
-import { removeSnapshot } from './remove-snapshot.ts';
+import type { Patience } from './restore/once-started.ts';
+import { removeSnapshot } from './snapshot/remove-snapshot.ts';
 import { replayHistory } from './replay/replay.ts';
-import { feederFolders } from './standby/feed-task.ts';
+import { feederFolders } from './protocol/feed-task.ts';
 import { fetchFromFeeder } from './standby/fetch-base.ts';
 import { serveCopy, type FeederLine } from './standby/serve.ts';
-import { takeSnapshot } from './take-snapshot.ts';
+import { takeSnapshot } from './snapshot/take-snapshot.ts';
 import {
   caFolder,
   credentialsFolder,
@@ -40,7 +40,7 @@ import {
   type Answer,
   type ProgressLine,
   type Task,
-} from './task.ts';
+} from './protocol/task.ts';
 
 const [, , answerFile = '/dev/termination-log', root = '/', host = '127.0.0.1'] = process.argv;
 

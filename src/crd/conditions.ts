@@ -2,7 +2,7 @@
 import type { KubeObject } from '../kube/objects.ts';
 import { truncated } from '../values/sentence.ts';
 import { rfc3339 } from '../values/time.ts';
-import type { Condition } from './status.ts';
+import type { Condition } from './schema/status.ts';
 
 export type Verdict = Pick<Condition, 'status' | 'reason' | 'message'>;
 

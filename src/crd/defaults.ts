@@ -4,7 +4,7 @@ import { withoutV } from '../etcd/versions.ts';
 import { plainDuration } from '../values/duration.ts';
 import { isRecord } from '../values/same.ts';
 import { withoutUndefined } from '../values/without-undefined.ts';
-import type { EtcdClusterSpec } from './etcdcluster.ts';
+import type { EtcdClusterSpec } from './schema/etcdcluster.ts';
 import { specDefaults } from './gen/defaults.ts';
 
 /** What a schema says about defaults. */

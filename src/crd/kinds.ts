@@ -1,10 +1,10 @@
 // Group, version and names of our kinds.
 import type { Kind } from '../kube/objects.ts';
-import type { EtcdCluster } from './etcdcluster.ts';
-import type { EtcdOperation } from './etcdoperation.ts';
-import type { EtcdSnapshot } from './etcdsnapshot.ts';
-import type { EtcdSnapshotSchedule } from './etcdsnapshotschedule.ts';
-import type { EtcdUser } from './etcduser.ts';
+import type { EtcdCluster } from './schema/etcdcluster.ts';
+import type { EtcdOperation } from './schema/etcdoperation.ts';
+import type { EtcdSnapshot } from './schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from './schema/etcdsnapshotschedule.ts';
+import type { EtcdUser } from './schema/etcduser.ts';
 
 export const group = 'etcdoperator.dev';
 export const apiVersion = `${group}/v1alpha1`;

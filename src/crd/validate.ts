@@ -3,10 +3,10 @@ import { refusedTarget } from '../etcd/upgrade-path.ts';
 import { minorOf, unsupportedVersion } from '../etcd/versions.ts';
 import { isBelow, parseQuantity } from '../values/quantity.ts';
 import { hasValidAddress } from '../values/server-name.ts';
-import type { EtcdClusterSpec } from './etcdcluster.ts';
-import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from './messages.ts';
-import { neededCipher, patterns, sizes } from './patterns.ts';
-import { isSchedule, isTimeZone } from './windows.ts';
+import type { EtcdClusterSpec } from './schema/etcdcluster.ts';
+import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from './schema/messages.ts';
+import { neededCipher, patterns, sizes } from './schema/patterns.ts';
+import { isSchedule, isTimeZone } from './helpers/windows.ts';
 
 /** Facts about running members that a spec must respect. */
 export interface Latched {

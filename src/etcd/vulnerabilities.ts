@@ -1,5 +1,5 @@
 // The authorization bypasses of etcd, and the patches that fix them. Pure.
-// test/contract/tenants.test.ts checks this table against real etcd, and docs/security.md has a row for each entry.
+// test/contract/etcd/tenants.test.ts checks this table against real etcd, and docs/security.md has a row for each entry.
 import { isAtLeast, minorOf, type Minor } from './versions.ts';
 
 /** The first patch of each minor that is not affected. A minor without an entry has no such patch. */

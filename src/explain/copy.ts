@@ -1,11 +1,11 @@
 // What only a copy has: the answer of its feeder, and what an edit does to members that no client uses. Pure.
-import type { FeederState } from '../agent/standby/feed-task.ts';
+import type { FeederState } from '../agent/protocol/feed-task.ts';
 import { namesOf } from '../controllers/cluster/assess/members.ts';
 import { differs } from '../controllers/cluster/assess/outdated.ts';
-import { copyMembers, isSwitching, isToFollow } from '../controllers/cluster/assess/standby.ts';
+import { copyMembers, isSwitching, isToFollow } from '../controllers/cluster/assess/standby/standby.ts';
 import { isPaused, specProblems } from '../controllers/cluster/assess/wanted.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
-import { whySpecDiffers } from '../controllers/cluster/rules/copy/copy-members.ts';
+import { whySpecDiffers } from '../controllers/cluster/rules/standby/copy-members.ts';
 
 /** Empty where the plan says it all. */
 export function forecastOfCopy(o: Observed): readonly string[] {

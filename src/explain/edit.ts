@@ -4,7 +4,7 @@ import { isHealthy } from '../controllers/cluster/assess/members.ts';
 import type { Member } from '../controllers/cluster/observed/member.ts';
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { withDefaults } from '../crd/defaults.ts';
-import type { EtcdCluster } from '../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { isRecord, same } from '../values/same.ts';
 import { listed } from '../values/sentence.ts';

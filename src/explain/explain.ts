@@ -7,7 +7,7 @@ import type { Plan } from '../controllers/cluster/plan.ts';
 import { statusOf } from '../controllers/cluster/report/status.ts';
 import { warningsOf } from '../controllers/cluster/report/warnings.ts';
 import { stepInWords, targetOf, type Step } from '../controllers/cluster/steps/step.ts';
-import type { Condition, EtcdClusterStatus } from '../crd/etcdcluster.ts';
+import type { Condition, EtcdClusterStatus } from '../crd/schema/etcdcluster.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { duration, indented, table } from '../values/table.ts';
 import { rfc3339 } from '../values/time.ts';

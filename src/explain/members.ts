@@ -1,6 +1,6 @@
 // The members as a table, with the problems of each member below its row. Pure.
 import { answerOf, isHealthy, lagOf, leaderOf } from '../controllers/cluster/assess/members.ts';
-import { isCopy } from '../controllers/cluster/assess/standby.ts';
+import { isCopy } from '../controllers/cluster/assess/standby/standby.ts';
 import { troubleOf } from '../controllers/cluster/assess/troubles.ts';
 import { leavingOf } from '../controllers/cluster/gates/leaving.ts';
 import type { Latch } from '../controllers/cluster/observed/latch.ts';
@@ -9,8 +9,8 @@ import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import type { PodFacts } from '../controllers/cluster/observed/pod.ts';
 import type { Plan } from '../controllers/cluster/plan.ts';
 import { memberStatuses } from '../controllers/cluster/report/members.ts';
-import { statusOfCopy } from '../controllers/cluster/report/standby.ts';
-import type { MemberStatus } from '../crd/etcdcluster.ts';
+import { statusOfCopy } from '../controllers/cluster/report/standby/standby.ts';
+import type { MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { ticketKeys } from '../etcd/ticket.ts';
 import { indented, table } from '../values/table.ts';
 

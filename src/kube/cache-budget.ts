@@ -1,6 +1,6 @@
 // Bounds the bytes that caches keep for one namespace. A value that does not fit is not cached, so the namespace only costs more requests.
 import { sizeOf } from '../values/size-of.ts';
-import { namespaceIn } from './share-table.ts';
+import { namespaceIn } from './sharding/share-table.ts';
 
 /** Keys begin with `namespace/`. */
 export interface Cache<V> {

@@ -1,7 +1,7 @@
 // How much the API server can take now, by its last answers. Slow reads and refusals halve the workers of all queues, and time brings them back.
 // Only reads count as slow: a write can wait for the webhook of one namespace, and a log for one kubelet.
 import type { Clock } from './clock.ts';
-import type { Priority } from './lanes.ts';
+import type { Priority } from './queue/lanes.ts';
 
 /** A healthy API server answers a read in milliseconds, and a consistent list in 100 ms. */
 const slowMs = 1_000;

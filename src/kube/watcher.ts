@@ -1,7 +1,7 @@
 // Keeps watches open, and tells when an object changes. The watcher keeps no objects: its listener reads them.
 // Silence means "no change" only while all watches are open and had recent news: see alive().
 import { KubeError } from '../errors.ts';
-import { backOffMs, type BackOff } from './backoff.ts';
+import { backOffMs, type BackOff } from '../values/backoff.ts';
 import { pause, type Clock } from './clock.ts';
 import type { Kube, Scope, WatchEvent } from './kube.ts';
 import type { Kind, KubeObject } from './objects.ts';

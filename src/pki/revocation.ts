@@ -36,7 +36,7 @@ const sequenceOf = (parts: readonly Element[]): Element => ({
   content: Buffer.concat(parts.map(bytesOfElement)),
 });
 
-/** The signature then no longer fits. etcd looks only at serial numbers: test/contract/etcd-tls.test.ts shows that. */
+/** The signature then no longer fits. etcd looks only at serial numbers: test/contract/etcd/etcd-tls.test.ts shows that. */
 function withEntriesOf(list: Buffer, others: readonly Buffer[]): Buffer {
   const more = others.flatMap(entriesOf);
   if (more.length === 0) return list;

@@ -1,5 +1,5 @@
 // What OpenSSL reads, and Go does not. etcd and most of its clients are written in Go, and one such certificate spoils its whole file for them.
-// test/contract/etcd-given.test.ts holds this against etcd. Pure.
+// test/contract/etcd/etcd-given.test.ts holds this against etcd. Pure.
 import type { X509Certificate } from 'node:crypto';
 import { partsOf } from './der.ts';
 import { dnsName, extensionIn, fieldsOf, ipAddress, type Fields } from './fields.ts';

@@ -1,8 +1,8 @@
 // Who can do what in a cluster, as a table. By the spec, the EtcdUsers and the notes of the cluster: the plugin does not ask etcd. Pure.
-import { accessOf, clusterOfUser } from '../crd/access.ts';
-import type { EtcdCluster } from '../crd/etcdcluster.ts';
-import type { EtcdUser } from '../crd/etcduser.ts';
-import { grantsName, type Grant } from '../crd/grants.ts';
+import { accessOf, clusterOfUser } from '../crd/helpers/access.ts';
+import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../crd/schema/etcduser.ts';
+import { grantsName, type Grant } from '../crd/helpers/grants.ts';
 import type { Reason } from '../crd/reasons.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { quoted } from '../values/sentence.ts';

@@ -1,6 +1,6 @@
 // What a command is, and what it gets.
 import type { parseArgs, ParseArgsOptionDescriptor } from 'node:util';
-import type { EtcdCluster } from '../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers, group } from '../crd/kinds.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import { listedShortly } from '../values/sentence.ts';

@@ -1,6 +1,6 @@
 // The commands. The list of all is at the end, and the longer ones have a file in commands/.
 import { text } from 'node:stream/consumers';
-import type { EtcdCluster, MemberStatus } from '../crd/etcdcluster.ts';
+import type { EtcdCluster, MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { apiVersion, etcdClusters } from '../crd/kinds.ts';
 import { labels, annotations } from '../crd/labels.ts';
 import { readDump } from '../explain/dump.ts';

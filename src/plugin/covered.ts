@@ -1,6 +1,6 @@
 // Whether the history of a cluster has a moment, as far as the status tells. The agent of the restore has the last word. Pure.
-import type { EtcdCluster } from '../crd/etcdcluster.ts';
-import { historyNoteMs } from '../crd/history-note.ts';
+import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
+import { historyNoteMs } from '../crd/helpers/history-note.ts';
 import { durationMs } from '../values/duration.ts';
 import { clockSlackMs, milliseconds } from '../values/time.ts';
 import { commandFor, keyOf } from './command.ts';

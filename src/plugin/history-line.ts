@@ -1,5 +1,5 @@
 // To which moments a cluster can be restored, in one line. Pure.
-import type { BackupStatus } from '../crd/history.ts';
+import type { BackupStatus } from '../crd/schema/history.ts';
 
 export function historyLine({ from, until, interruptions = [] }: BackupStatus): string {
   if (from === undefined || until === undefined) return 'history: nothing can be restored yet';

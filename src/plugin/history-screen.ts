@@ -1,7 +1,7 @@
 // To which moments a cluster can be restored, on one screen. Pure.
-import type { EtcdCluster } from '../crd/etcdcluster.ts';
-import type { BackupStatus } from '../crd/history.ts';
-import { listedSpans } from '../crd/listed-spans.ts';
+import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
+import type { BackupStatus } from '../crd/schema/history.ts';
+import { listedSpans } from '../crd/helpers/listed-spans.ts';
 import { printableParagraphs } from '../values/printable.ts';
 import { table } from '../values/table.ts';
 import { milliseconds } from '../values/time.ts';

@@ -1,6 +1,6 @@
 // What `restore --prefix` and `history --key` print. The agent has made the names of keys safe for a terminal, and has sent no values. Pure.
-import type { Changes, Outcome, RestoreKeys } from '../crd/keys.ts';
-import { openPrefixWarning } from '../crd/open-prefix.ts';
+import type { Changes, Outcome, RestoreKeys } from '../crd/schema/keys.ts';
+import { openPrefixWarning } from '../crd/helpers/open-prefix.ts';
 import { printableLines } from '../values/printable.ts';
 import { bytes } from '../values/quantity.ts';
 import { quoted } from '../values/sentence.ts';

@@ -1,5 +1,5 @@
 // The keys of a permission, in words. Pure.
-import type { Permission } from '../crd/access.ts';
+import type { Permission } from '../crd/helpers/access.ts';
 import { quoted } from '../values/sentence.ts';
 
 export function keysOf({ access, key, rangeEnd, prefix = '' }: Permission): string {

@@ -5,7 +5,7 @@ import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isObjectName } from '../crd/patterns.ts';
+import { isObjectName } from '../crd/schema/patterns.ts';
 import { printable } from '../values/printable.ts';
 import { quoted } from '../values/sentence.ts';
 import { writeError } from './terminal.ts';

@@ -1,8 +1,8 @@
 // Asks the operator that works in the namespace of a cluster. Its debug pages are only reachable from inside its Pod, so kubectl forwards a port.
-import { isObjectName } from '../crd/patterns.ts';
+import { isObjectName } from '../crd/schema/patterns.ts';
 import { leases, type Lease } from '../kube/objects.ts';
-import { namespaceLease } from '../kube/namespace-leases.ts';
-import { ownerOf } from '../kube/share-table.ts';
+import { namespaceLease } from '../kube/sharding/namespace-leases.ts';
+import { ownerOf } from '../kube/sharding/share-table.ts';
 import { quoted } from '../values/sentence.ts';
 import { Complaint, KubectlFailed, nameArgument, type Kubectl } from './kubectl.ts';
 import { age } from './words.ts';

@@ -1,5 +1,5 @@
 // The status of a cluster on one screen: can it serve, can it lose one more member, what happens, and what must the user do. Pure.
-import type { Condition, EtcdCluster, EtcdClusterStatus, MemberStatus } from '../crd/etcdcluster.ts';
+import type { Condition, EtcdCluster, EtcdClusterStatus, MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { isPausedByAnnotation } from '../crd/labels.ts';
 import { reasons, isReason } from '../crd/reasons.ts';
 import { printable } from '../values/printable.ts';

@@ -1,6 +1,6 @@
 // The status of each cluster as metrics. Their names are a contract: alerts and dashboards depend on them.
 import { Gauge, type Registry } from 'prom-client';
-import type { EtcdClusterStatus, MemberStatus } from '../crd/etcdcluster.ts';
+import type { EtcdClusterStatus, MemberStatus } from '../crd/schema/etcdcluster.ts';
 import { wholeQuantity } from '../values/quantity.ts';
 import { same } from '../values/same.ts';
 import { milliseconds } from '../values/time.ts';

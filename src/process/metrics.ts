@@ -1,7 +1,7 @@
 // The metrics of the operator. Their names are a contract: alerts depend on them.
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { EtcdClusterStatus } from '../crd/etcdcluster.ts';
-import type { PassReport } from '../kube/queue.ts';
+import type { EtcdClusterStatus } from '../crd/schema/etcdcluster.ts';
+import type { PassReport } from '../kube/queue/queue.ts';
 import { countEtcdCall, type Spending } from '../kube/spending.ts';
 import { operatorVersion } from '../version.ts';
 import { clusterGauges } from './cluster-metrics.ts';

@@ -1,6 +1,6 @@
 // Which cluster costs most, and whether the operator keeps up. A pass only adds numbers: the series are made when Prometheus asks.
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { priorities, type Priority } from '../kube/lanes.ts';
+import { priorities, type Priority } from '../kube/queue/lanes.ts';
 import type { Spending } from '../kube/spending.ts';
 
 interface Cost {

@@ -11,7 +11,7 @@ import {
   type RequestPolicy,
   type WebResource,
 } from '@azure/storage-blob';
-import type { Destination } from '../crd/destination.ts';
+import type { Destination } from '../crd/schema/destination.ts';
 import { Bug } from '../errors.ts';
 import { flawOf, readAzureSecret, type AzureSecret } from './azure-secret.ts';
 import { extentOf, type Client, type Download } from './client.ts';

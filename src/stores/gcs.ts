@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Storage } from '@google-cloud/storage';
 import { gaxios } from 'google-auth-library';
-import type { Destination } from '../crd/destination.ts';
+import type { Destination } from '../crd/schema/destination.ts';
 import { jsonIn } from '../values/json.ts';
 import { extentOf, type Client } from './client.ts';
 import type { Failure } from './failures.ts';

@@ -7,7 +7,7 @@ import {
   ListObjectsCommand,
   ListObjectsV2Command,
 } from '@aws-sdk/client-s3';
-import type { Destination } from '../crd/destination.ts';
+import type { Destination } from '../crd/schema/destination.ts';
 import { messageOf, troubleOf, type Failure, type Trouble } from './failures.ts';
 
 export type Details = NonNullable<Destination['s3']>;

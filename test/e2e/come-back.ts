@@ -1,5 +1,5 @@
 // A backup tool brings EtcdSnapshots back without their status, beside a new and empty cluster with the old name.
-import { plainTool, velero, withoutNote } from '../support/backup-tools.ts';
+import { plainTool, velero, withoutNote } from '../support/builders/backup-tools.ts';
 import { applyCluster, planned, settled } from '../support/e2e/etcdcluster.ts';
 import { promise } from '../support/e2e/failures.ts';
 import { etcdSnapshots } from '../support/e2e/kinds.ts';

@@ -1,5 +1,5 @@
 // The guides of docs/connect.md with their own samples, and with the Secrets as the operator writes them.
-// A new CA takes the operator twenty minutes, so test/contract/connect.test.ts has that.
+// A new CA takes the operator twenty minutes, so test/contract/etcd/connect.test.ts has that.
 import { etcdUsers } from '../../src/crd/kinds.ts';
 import { tlsNames } from '../../src/crd/tls-names.ts';
 import { containerWithEvents } from '../support/connect/containers.ts';

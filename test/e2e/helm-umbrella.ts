@@ -11,7 +11,7 @@ import { memberPods, namesOf } from '../support/e2e/members.ts';
 import { install } from '../support/e2e/operator.ts';
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
 import { until } from '../support/e2e/wait.ts';
-import { umbrellaChart, withShortName } from '../support/umbrella.ts';
+import { umbrellaChart, withShortName } from '../support/environments/umbrella.ts';
 import { helm } from './helm-upgrade.ts';
 
 const crds = ourPlurals.map((plural) => `crd/${plural}.${group}`);

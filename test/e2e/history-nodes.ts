@@ -2,7 +2,7 @@
 // and volumes are lost under writes, and `quorumLoss.policy: Snapshot` brings the cluster back without a person.
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { agentContainer, memberFolder } from '../../src/agent/task.ts';
+import { agentContainer, memberFolder } from '../../src/agent/protocol/task.ts';
 import { tlsNames } from '../../src/crd/tls-names.ts';
 import { decode } from '../../src/pki/secret-data.ts';
 import { applyCluster, getCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';

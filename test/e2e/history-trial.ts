@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
-import type { TrialStatus } from '../../src/crd/history.ts';
+import type { TrialStatus } from '../../src/crd/schema/history.ts';
 import { applyCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { promise } from '../support/e2e/failures.ts';

@@ -1,6 +1,6 @@
 // A move whose switch is taken back once. And the same move, while the operator, the feeder, the leader of the source and a member of the
 // copy are killed in each phase.
-import type { StandbyPhase } from '../../src/crd/phases.ts';
+import type { StandbyPhase } from '../../src/crd/schema/phases.ts';
 import { getCluster, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { promise } from '../support/e2e/failures.ts';
 import { etcdOperations, pods } from '../support/e2e/kinds.ts';

@@ -1,6 +1,6 @@
 // Applications move from another etcd to a cluster of the operator, and get no new address. One scenario for each kind of source.
 import { openApi } from '../support/e2e/api.ts';
-import { startApiserverOver } from '../support/apiserver.ts';
+import { startApiserverOver } from '../support/environments/apiserver.ts';
 import { siteOf } from '../support/connect/in-namespace.ts';
 import { applyCluster, settled } from '../support/e2e/etcdcluster.ts';
 import { promise } from '../support/e2e/failures.ts';

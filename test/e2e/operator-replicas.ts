@@ -2,7 +2,7 @@
 // The logs of the replicas show that they worked on each cluster one after the other, and each cluster is looked at after each fault.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lease } from '../../src/kube/objects.ts';
-import { ownerOf, tableIn } from '../../src/kube/share-table.ts';
+import { ownerOf, tableIn } from '../../src/kube/sharding/share-table.ts';
 import { applyCluster, getCluster, settled, untilCluster } from '../support/e2e/etcdcluster.ts';
 import { promise } from '../support/e2e/failures.ts';
 import { etcdClusters, leases, pods } from '../support/e2e/kinds.ts';

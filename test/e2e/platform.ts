@@ -8,7 +8,7 @@ import { applyPolicy, mutating, validating } from '../support/e2e/policies.ts';
 import type { Scenario, Trial } from '../support/e2e/scenario.ts';
 import { complete, createClaim, take, volume } from '../support/e2e/snapshots.ts';
 import { arrived, v36, v37 } from '../support/e2e/walks.ts';
-import { platformUser, refusesOtherUsers, setsUsers } from '../support/openshift.ts';
+import { platformUser, refusesOtherUsers, setsUsers } from '../support/fakes/openshift.ts';
 
 const pod = { securityProfile: 'Platform' } as const;
 const tls = { client: { mode: 'Require' }, peer: { mode: 'Require' } } as const;

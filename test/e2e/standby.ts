@@ -1,5 +1,5 @@
 // A copy follows a cluster with users and TLS, whatever ends, and no client reaches it.
-import type { EtcdCluster } from '../../src/crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import { labels } from '../../src/crd/labels.ts';
 import { applyCluster, conditionOf, planned, settled, untilCluster, type Wish } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';

@@ -1,7 +1,7 @@
 // A person renews the certificate of the members: well, with a byte order mark, and badly. The CA in ca.crt is no root.
 import { secrets } from '../../src/kube/objects.ts';
 import { decode, encode } from '../../src/pki/secret-data.ts';
-import { der, extension, named, type Made } from '../support/any-certificate.ts';
+import { der, extension, named, type Made } from '../support/builders/any-certificate.ts';
 import { applyCluster, conditionOf, getCluster, settled } from '../support/e2e/etcdcluster.ts';
 import { etcdctl } from '../support/e2e/etcdctl.ts';
 import { promise } from '../support/e2e/failures.ts';
@@ -11,7 +11,7 @@ import type { Scenario, Trial } from '../support/e2e/scenario.ts';
 import { servedThroughout } from '../support/e2e/under-writer.ts';
 import { until } from '../support/e2e/wait.ts';
 import { startWriter } from '../support/e2e/writer.ts';
-import { between, server } from '../support/company.ts';
+import { between, server } from '../support/builders/company.ts';
 
 export const tlsRenewed: Scenario = {
   name: 'tls-renewed',

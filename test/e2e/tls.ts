@@ -1,6 +1,6 @@
 // TLS under a writer: from the start, switched on and off later, with another CA, and during an upgrade.
 import { annotations } from '../../src/crd/labels.ts';
-import type { EtcdOperation } from '../../src/crd/etcdoperation.ts';
+import type { EtcdOperation } from '../../src/crd/schema/etcdoperation.ts';
 import { blocksIn } from '../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf } from '../../src/pki/issue.ts';
 import type { WatchEvent } from '../support/e2e/api.ts';

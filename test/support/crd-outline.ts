@@ -1,7 +1,7 @@
 // What manifests and scripts rely on in a CRD, without the texts for people, and what a later CRD breaks of it.
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
-import { unlessStored, type Rule } from '../../src/crd/schema.ts';
+import { unlessStored, type Rule } from '../../src/crd/schema/schema.ts';
 
 export type Keywords = Readonly<Record<string, unknown>>;
 

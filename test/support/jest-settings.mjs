@@ -26,7 +26,7 @@ export const settings = {
   testTimeout: 300_000,
   workerIdleMemoryLimit: '512MB',
   projects: [
-    { ...shared, testMatch: ['<rootDir>/test/{unit,worlds}/**/*.test.ts'] },
+    { ...shared, testMatch: ['<rootDir>/test/{unit,simulation}/**/*.test.ts'] },
     { ...isolated, testMatch: ['<rootDir>/test/contract/**/*.test.ts'] },
   ],
 };

@@ -1,8 +1,8 @@
 // Rebuilds the simulated clusters in which bc0428a2 ran an EtcdOperation, by repeating each recorded call. So the status, the annotations
 // and the Pods with their tasks are exactly those that the old operator wrote.
 import { etcdOperations } from '../../src/crd/kinds.ts';
-import { all, turn } from './lifecycle.ts';
-import { Ground } from './loop.ts';
+import { all, turn } from './loop/lifecycle.ts';
+import { Ground } from './loop/loop.ts';
 import { releasedLines } from './released.ts';
 
 interface RecordedCall {

@@ -15,17 +15,7 @@ interface Zone {
 const cluster = 'src/controllers/cluster';
 const base = ['src/values', 'src/errors.ts'];
 const objects = [...base, 'src/kube', 'src/etcd', 'src/crd'];
-const agent = [
-  'src/agent/task.ts',
-  'src/agent/check/check-task.ts',
-  'src/agent/replay/replay-task.ts',
-  'src/agent/standby/feed-task.ts',
-  'src/agent/names.ts',
-  'src/agent/wanted.ts',
-  ...['answer', 'container', 'create', 'etcd', 'node', 'pod', 'program', 'spec', 'state'].map(
-    (name) => `src/controllers/agent-${name}.ts`,
-  ),
-];
+const agent = ['src/agent/protocol', 'src/controllers/agent-pod'];
 const records = [...objects, ...agent, 'src/process', `${cluster}/desired`, `${cluster}/observed`];
 const decisions = [...records, `${cluster}/assess`, `${cluster}/steps`, `${cluster}/gates`];
 
@@ -45,22 +35,14 @@ const zones: Readonly<Record<string, Zone>> = {
   [`${cluster}/desired`]: { imports: [...objects, ...agent, 'src/process'], pure: true },
   [`${cluster}/observed`]: { imports: [...objects, ...agent, 'src/process', `${cluster}/desired`], pure: true },
   [`${cluster}/assess`]: { imports: records, pure: true },
-  [`${cluster}/observe`]: {
-    imports: [
-      ...records,
-      `${cluster}/assess`,
-      'src/agent/standby/ask-feeder.ts',
-      'src/controllers/open-operations.ts',
-      'src/controllers/cluster-users.ts',
-      'src/controllers/restrictions.ts',
-    ],
-  },
+  [`${cluster}/observe`]: { imports: [...records, `${cluster}/assess`, 'src/controllers/shared'] },
   [`${cluster}/steps`]: { imports: [...records, `${cluster}/assess`], pure: true },
   [`${cluster}/gates`]: { imports: [...records, `${cluster}/assess`, `${cluster}/steps`], pure: true },
   [`${cluster}/rules`]: { imports: decisions, pure: true },
   [`${cluster}/stages.ts`]: { imports: [...decisions, `${cluster}/rules`], pure: true },
   [`${cluster}/plan.ts`]: { imports: [...decisions, `${cluster}/rules`, `${cluster}/stages.ts`], pure: true },
   [`${cluster}/report`]: { imports: [...decisions, `${cluster}/rules`, `${cluster}/plan.ts`], pure: true },
+  [`${cluster}/scheduling`]: { imports: [...records, cluster, 'src/controllers/runtime'] },
   [`${snapshot}/desired`]: { imports: [...ofSnapshots, `${snapshot}/observed.ts`], pure: true },
   [`${snapshot}/assess`]: { imports: [...ofSnapshots, `${snapshot}/observed.ts`, `${snapshot}/desired`], pure: true },
   [`${snapshot}/rules`]: { imports: [...ofSnapshots, snapshot], pure: true },
@@ -105,7 +87,7 @@ describe('a file imports from its own folder and from those below', () => {
 
   test('and a controller never imports another controller', () => {
     const controllers = readdirSync(join(root, 'src/controllers'), { withFileTypes: true })
-      .filter((entry) => entry.isDirectory())
+      .filter((entry) => entry.isDirectory() && !['runtime', 'agent-pod', 'shared'].includes(entry.name))
       .map(({ name }) => `src/controllers/${name}`);
     const others = controllers.flatMap((own) =>
       files(own).filter((path) =>
@@ -113,6 +95,12 @@ describe('a file imports from its own folder and from those below', () => {
       ),
     );
     expect(others).toEqual([]);
+  });
+
+  test('and controllers import only the protocol of the agent', () => {
+    const isInternal = (from: string): boolean => isIn(from, 'src/agent') && !isIn(from, 'src/agent/protocol');
+    const importers = [...files('src/controllers'), ...files('src/agent/protocol')];
+    expect(importers.filter((path) => imports(path, text(path)).some(isInternal))).toEqual([]);
   });
 });
 

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { taskVariable, type Answer, type Task } from '../../src/agent/task.ts';
-import { pidOf } from '../../test/support/freeze.ts';
+import { taskVariable, type Answer, type Task } from '../../src/agent/protocol/task.ts';
+import { pidOf } from '../../test/support/environments/freeze.ts';
 import { operatorSettings } from '../build/operator-image.ts';
 
 export interface AgentPlace {

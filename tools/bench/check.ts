@@ -1,5 +1,5 @@
 // The benchmark `check`: the test that users run, on three members with TLS.
-import type { CheckStatus, Fault } from '../../src/crd/check.ts';
+import type { CheckStatus, Fault } from '../../src/crd/schema/check.ts';
 import { applyCluster, settled } from '../../test/support/e2e/etcdcluster.ts';
 import { etcdOperations } from '../../test/support/e2e/kinds.ts';
 import { until } from '../../test/support/e2e/wait.ts';

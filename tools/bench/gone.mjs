@@ -9,7 +9,7 @@ export const goneBenchmarks = new Map([
   ['outage', 'test/e2e/cold-start.ts'],
   ['tls', 'test/e2e/tls.ts'],
   ['versions', 'test/e2e/versions.ts'],
-  ['planner', 'test/worlds'],
+  ['planner', 'test/simulation'],
   ['corruption', 'test/e2e/corrupt.ts'],
   ['status', 'test/e2e/member-stopped.ts'],
   ['quorum', 'test/e2e/quorum-lost.ts'],

@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { generate } from '../../src/agent/check/generator.ts';
 import { Link } from '../../src/agent/check/link.ts';
-import { identitiesFolder } from '../../src/agent/task.ts';
+import { identitiesFolder } from '../../src/agent/protocol/task.ts';
 import { PutRequestSchema, PutResponseSchema } from '../../src/etcd/gen/rpc_pb.ts';
-import type { Place } from '../../test/support/etcd-ground.ts';
-import { Recording } from '../../test/support/recording.ts';
+import type { Place } from '../../test/support/environments/etcd.ts';
+import { Recording } from '../../test/support/environments/recording.ts';
 import { cpuSeconds, startAgent } from './agent.ts';
 import type { Load, Surroundings } from './history.ts';
 

@@ -3,10 +3,10 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { prepareCommand, replayCommand } from '../../src/etcd/replay.ts';
-import { realEtcd, type RealGround } from '../../test/support/etcd-ground.ts';
-import { Recorded } from '../../test/support/recorded.ts';
-import { runRestore, runTool, startAlone } from '../../test/support/restores.ts';
-import { task } from '../../test/support/snapshot-task.ts';
+import { realEtcd, type RealGround } from '../../test/support/environments/etcd.ts';
+import { Recorded } from '../../test/support/environments/recorded.ts';
+import { runRestore, runTool, startAlone } from '../../test/support/environments/restores.ts';
+import { task } from '../../test/support/builders/snapshot-task.ts';
 import { runAgent } from './agent.ts';
 import type { Surroundings } from './history.ts';
 

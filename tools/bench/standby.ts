@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Call } from '../../src/etcd/call.ts';
 import { Connection } from '../../src/etcd/connection.ts';
 import { KV } from '../../src/etcd/gen/rpc_pb.ts';
-import { Move } from '../../test/support/moving.ts';
+import { Move } from '../../test/support/environments/moving.ts';
 import { bundleOperator } from '../build/bundle.ts';
 import { operatorSettings } from '../build/operator-image.ts';
 import { cpuSeconds, mostMemory } from './agent.ts';

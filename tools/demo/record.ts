@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { styleText } from 'node:util';
-import type { EtcdCluster } from '../../src/crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../src/crd/schema/etcdcluster.ts';
 import { screen as status, type Paint } from '../../src/plugin/screen.ts';
 import { applyCluster, getCluster } from '../../test/support/e2e/etcdcluster.ts';
 import { memberPods } from '../../test/support/e2e/members.ts';

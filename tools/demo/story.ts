@@ -1,6 +1,6 @@
 // Tells what happens to an EtcdCluster, from a watch of its status: each new plan in its own words, and who leads.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdClusterStatus, PlanStatus } from '../../src/crd/etcdcluster.ts';
+import type { EtcdClusterStatus, PlanStatus } from '../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../test/support/e2e/kinds.ts';
 import type { Trial } from '../../test/support/e2e/scenario.ts';
 import type { Screen, StoryLine } from './screen.ts';

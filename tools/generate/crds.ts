@@ -3,11 +3,11 @@
 import type { TSchema } from '@sinclair/typebox';
 import { stringify } from 'yaml';
 import type { Defaults } from '../../src/crd/defaults.ts';
-import { etcdCluster } from '../../src/crd/etcdcluster.ts';
-import { etcdOperation } from '../../src/crd/etcdoperation.ts';
-import { etcdSnapshot } from '../../src/crd/etcdsnapshot.ts';
-import { etcdSnapshotSchedule } from '../../src/crd/etcdsnapshotschedule.ts';
-import { etcdUser } from '../../src/crd/etcduser.ts';
+import { etcdCluster } from '../../src/crd/schema/etcdcluster.ts';
+import { etcdOperation } from '../../src/crd/schema/etcdoperation.ts';
+import { etcdSnapshot } from '../../src/crd/schema/etcdsnapshot.ts';
+import { etcdSnapshotSchedule } from '../../src/crd/schema/etcdsnapshotschedule.ts';
+import { etcdUser } from '../../src/crd/schema/etcduser.ts';
 import { fieldsOf, type OurPlural } from '../../src/crd/installed.ts';
 import {
   etcdClusters,

@@ -22,7 +22,7 @@ export function checkSteps(write: boolean): Steps {
 
 /** The screens in test/fixtures are what tests print, so only a run of the tests can write them. */
 function runUnit(write: boolean): Promise<StepResult> {
-  const tests = ['test/unit/', 'test/worlds/'];
+  const tests = ['test/unit/', 'test/simulation/'];
   return write ? runJest(tests, ['--updateSnapshot'], { UPDATE_GOLDEN: '1' }) : runJest(tests, ['--ci']);
 }
 

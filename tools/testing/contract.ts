@@ -18,7 +18,9 @@ export interface ContractTest {
 const folder = 'test/contract';
 
 export async function contractTests(): Promise<readonly ContractTest[]> {
-  const files = (await readdir(join(checkout, folder))).filter((name) => name.endsWith('.test.ts')).sort();
+  const files = (await readdir(join(checkout, folder), { recursive: true }))
+    .filter((name) => name.endsWith('.test.ts'))
+    .sort();
   return Promise.all(
     files.map(async (name) => {
       const file = `${folder}/${name}`;

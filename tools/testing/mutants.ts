@@ -1,8 +1,8 @@
 // The stage `mutants`: each saboteur runs in simulated clusters, and a judge has to notice it.
 import { rules } from '../../src/controllers/cluster/plan.ts';
-import { saboteurs } from '../../test/worlds/saboteurs/all.ts';
-import type { Place } from '../../test/worlds/saboteurs/places.ts';
-import { walk, type Saboteur } from '../../test/worlds/saboteurs/saboteur.ts';
+import { saboteurs } from '../../test/simulation/mutants/all.ts';
+import type { Place } from '../../test/simulation/mutants/places.ts';
+import { walk, type Saboteur } from '../../test/simulation/mutants/saboteur.ts';
 import type { StepResult } from './stage.ts';
 
 export interface MutantOptions {

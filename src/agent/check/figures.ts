@@ -1,5 +1,5 @@
 // From the times of all writes, and from the histograms of a member, to figures. Pure.
-import type { Figures } from './check-task.ts';
+import type { Figures } from '../protocol/check-task.ts';
 
 /** Milliseconds since the first write was due. Write n is due at n times the interval. */
 export interface Timings {

@@ -1,7 +1,7 @@
 // Links runs by their hashes. A recorder on a lost node can go on beside its successor, so the segments of a part form a tree. Pure.
 // Danger avoided: a restore crosses a missing segment, or replays what a member with other data has sent.
 import { noHash, partName, type Part, type Void } from './names.ts';
-import type { Cause } from './record-task.ts';
+import type { Cause } from '../protocol/record-task.ts';
 import type { Run } from './runs.ts';
 
 /** An unbroken chain of runs that nothing continues. Branches of one part share their first runs. */

@@ -4,8 +4,8 @@ import { fromBinary } from '@bufbuild/protobuf';
 import { permissionOf } from '../../etcd/auth-calls.ts';
 import type { AuthEntry } from '../../etcd/auth.ts';
 import { StoredRoleSchema, StoredUserSchema } from '../../etcd/gen/stream_pb.ts';
-import { entriesOf, readBucket } from '../bbolt.ts';
-import { leavesOf, listsOfBuckets, newestMeta } from '../database-file.ts';
+import { entriesOf, readBucket } from '../formats/bbolt.ts';
+import { leavesOf, listsOfBuckets, newestMeta } from '../formats/database-file.ts';
 import type { Holdings } from './requests.ts';
 
 export interface StoredHoldings extends Holdings {

@@ -2,10 +2,10 @@
 //   ID/PART/HOUR/SEGMENT   the entries of a few seconds. The names alone show whether a chain is complete, and which one has a moment.
 //   index/FORMAT_ID_…      one object for each HOUR, member with other data, and change of keys. Stores cannot list folders without their content.
 // Pure. docs/decisions has the format with its reasons.
-import type { Destination } from '../../crd/destination.ts';
+import type { Destination } from '../../crd/schema/destination.ts';
 import { rfc3339 } from '../../values/time.ts';
-import { encryptedEnding, folderOf } from '../names.ts';
-import type { Cause, Divergent } from './record-task.ts';
+import { encryptedEnding, folderOf } from '../protocol/names.ts';
+import type { Cause, Divergent } from '../protocol/record-task.ts';
 
 export const format = 1;
 

@@ -1,6 +1,6 @@
 // The recovery windows as the status shows them: one range, and what is missing in it. Pure.
 import type { Span } from './names.ts';
-import type { Cause } from './record-task.ts';
+import type { Cause } from '../protocol/record-task.ts';
 import { recoveryWindows, type RecoveryWindow } from './recovery-windows.ts';
 import { gapsIn, overlap, union, widen } from './spans.ts';
 import { firstTimeOf, type Stretch } from './stretches.ts';

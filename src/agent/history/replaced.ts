@@ -1,10 +1,10 @@
 // ID/replaced.json in a history: another cluster has taken over from the etcd cluster with this ID.
 // Danger avoided: a damaged file, or one that was copied from another history, stops a healthy cluster.
-import { replacementNote, successorIn, type Successor } from '../../crd/replacement.ts';
+import { replacementNote, successorIn, type Successor } from '../../crd/helpers/replacement.ts';
 import { StoreError } from '../../errors.ts';
 import { jsonIn } from '../../values/json.ts';
 import { same } from '../../values/same.ts';
-import { beginningOf } from '../manifest.ts';
+import { beginningOf } from '../formats/manifest.ts';
 import { format } from './names.ts';
 import { onePiece } from './segment.ts';
 import type { Shelf } from './shelf.ts';

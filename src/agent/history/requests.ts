@@ -4,7 +4,7 @@ import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import type { AuthEntry } from '../../etcd/auth.ts';
 import { Permission_Type as Type } from '../../etcd/gen/rpc_pb.ts';
 import { InternalRaftRequestSchema } from '../../etcd/gen/stream_pb.ts';
-import { withoutFences } from '../standby/fence.ts';
+import { withoutFences } from './fence.ts';
 import type { Entry } from './entry.ts';
 
 type Request = MessageInitShape<typeof InternalRaftRequestSchema>;

@@ -24,7 +24,7 @@ export async function packSegment(
   const compressed = zstdCompressSync(writer.finish(), { params: { [constants.ZSTD_c_compressionLevel]: 1 } });
   const isEncrypted = recipients.length > 0;
   const bytes = isEncrypted
-    ? await buffer((await import('../encryption.ts')).encrypt(onePiece(compressed), recipients))
+    ? await buffer((await import('../formats/encryption.ts')).encrypt(onePiece(compressed), recipients))
     : compressed;
   const unhashed = { ...about, isEncrypted };
   return { segment: { ...unhashed, hash: hashOf(unhashed, bytes) }, bytes };
@@ -34,7 +34,7 @@ export async function packSegment(
 export async function unpackSegment({ segment, bytes }: Packed, identities: string): Promise<readonly Entry[]> {
   if (hashOf(segment, bytes) !== segment.hash) throw damaged(segment, 'it does not have the hash in its name');
   const content = segment.isEncrypted
-    ? await (await import('../decryption.ts')).decrypt(onePiece(bytes), identities)
+    ? await (await import('../formats/decryption.ts')).decrypt(onePiece(bytes), identities)
     : onePiece(bytes);
   try {
     const entries = entriesIn(new BinaryReader(zstdDecompressSync(await buffer(content))));

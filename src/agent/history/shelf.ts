@@ -1,12 +1,12 @@
 // Lists the history of one cluster in its store, an hour at a time, so that a long history needs little memory.
-import type { Destination } from '../../crd/destination.ts';
+import type { Destination } from '../../crd/schema/destination.ts';
 import { StoreError } from '../../errors.ts';
 import type { Store } from '../../stores/store.ts';
 import { Failure } from '../failure.ts';
-import { tryManifest } from '../manifest.ts';
-import { dataNames, dataOf, folderOf, manifestsIn } from '../names.ts';
-import type { Manifest } from '../task.ts';
-import { isCorrupt } from '../wanted.ts';
+import { tryManifest } from '../formats/manifest.ts';
+import { dataNames, dataOf, folderOf, manifestsIn } from '../protocol/names.ts';
+import type { Manifest } from '../protocol/task.ts';
+import { isCorrupt } from '../protocol/wanted.ts';
 import { historyFolderOf, hourFolder, indexFolder, indexIn, segmentIn } from './names.ts';
 import type { Hour, Index, Void } from './names.ts';
 import { condense, type Listed, type Run } from './runs.ts';

@@ -1,7 +1,7 @@
 // The unbroken stretches of a history, and the snapshots that a restore of each can begin with. Pure.
 // Danger avoided: a restore puts the writes of one timeline on the snapshot of another one with the same cluster ID.
 import { milliseconds } from '../../values/time.ts';
-import type { Manifest } from '../task.ts';
+import type { Manifest } from '../protocol/task.ts';
 import { branchesOf } from './branches.ts';
 import type { Span, Void } from './names.ts';
 import type { Run } from './runs.ts';

@@ -2,9 +2,9 @@
 import { open, type FileHandle } from 'node:fs/promises';
 import { fromBinary } from '@bufbuild/protobuf';
 import { KeyValueSchema } from '../../etcd/gen/rpc_pb.ts';
-import { childOf, elementAt, entriesOf, readBucket, readHeader, type Meta } from '../bbolt.ts';
-import { keyBucket } from '../bucket-facts.ts';
-import { listsOfBuckets, newestMeta, readPage } from '../database-file.ts';
+import { childOf, elementAt, entriesOf, readBucket, readHeader, type Meta } from '../formats/bbolt.ts';
+import { keyBucket } from '../formats/bucket-facts.ts';
+import { listsOfBuckets, newestMeta, readPage } from '../formats/database-file.ts';
 import type { Change, KeyRange } from './key-range.ts';
 
 type Entries = ReturnType<typeof entriesOf>;

@@ -3,7 +3,7 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import { InternalRaftRequestSchema } from '../../etcd/gen/stream_pb.ts';
 import type { Entry } from '../history/entry.ts';
-import type { RestoreKeysTask } from './keys-task.ts';
+import type { RestoreKeysTask } from '../protocol/keys-task.ts';
 
 export interface Value {
   readonly value: Uint8Array;

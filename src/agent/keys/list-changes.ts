@@ -1,5 +1,5 @@
 // Finds the newest changes of one key. It reads the history backwards, an hour at a time, and stops when it has enough.
-import type { Changes } from '../../crd/keys.ts';
+import type { Changes } from '../../crd/schema/keys.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { Failure } from '../failure.ts';
 import type { Entry } from '../history/entry.ts';
@@ -7,9 +7,9 @@ import { hourFolder } from '../history/names.ts';
 import { entriesOf } from '../history/reader.ts';
 import type { Shelf } from '../history/shelf.ts';
 import { stretchesOf, type Stretch } from '../history/stretches.ts';
-import type { Answer } from '../task.ts';
+import type { Answer } from '../protocol/task.ts';
 import { KeyRange, type Change } from './key-range.ts';
-import type { ListChangesTask } from './keys-task.ts';
+import type { ListChangesTask } from '../protocol/keys-task.ts';
 import { listingWith, shelfOf, type KeysTools } from './own-history.ts';
 
 type Item = Changes['items'][number];

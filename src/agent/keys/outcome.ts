@@ -1,7 +1,7 @@
 // What becomes of each key of the moment, and the count for the status. Values never get there.
 // Danger avoided: the restore replaces what a client has written, or brings back what a client has deleted on purpose.
 import { isUtf8 } from 'node:buffer';
-import type { Outcome } from '../../crd/keys.ts';
+import type { Outcome } from '../../crd/schema/keys.ts';
 import { quoted } from '../../values/sentence.ts';
 
 export type Fate = 'missing' | 'changed' | 'leaseEnded' | 'writtenSince' | 'tooLarge' | 'unchanged';

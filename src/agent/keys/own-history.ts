@@ -3,17 +3,17 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { clockSlackMs, milliseconds } from '../../values/time.ts';
-import { download, type FetchTools } from '../download.ts';
+import { download, type FetchTools } from '../restore/download.ts';
 import { correctedTime } from '../history/clock-periods.ts';
 import { entriesOf } from '../history/reader.ts';
 import { Shelf } from '../history/shelf.ts';
 import { stretchesOf, type Listing } from '../history/stretches.ts';
 import { choose, future, isLaterThanAsked } from '../replay/choose.ts';
-import type { Target } from '../replay/replay-task.ts';
+import type { Target } from '../protocol/replay-task.ts';
 import { withUsableBase } from '../replay/usable-base.ts';
 import { changesInBase } from './base-changes.ts';
 import type { KeyRange } from './key-range.ts';
-import type { OfHistory, RestoreKeysTask } from './keys-task.ts';
+import type { OfHistory, RestoreKeysTask } from '../protocol/keys-task.ts';
 import type { OldKeys } from './old-keys.ts';
 
 export interface KeysTools extends FetchTools {

@@ -2,18 +2,18 @@
 // An agent keeps nothing: the next one finds in the cluster what is done. Why like this: docs/decisions/0034-keys-from-a-history.md
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Outcome } from '../../crd/keys.ts';
+import type { Outcome } from '../../crd/schema/keys.ts';
 import { EtcdError } from '../../errors.ts';
 import type { Call } from '../../etcd/call.ts';
 import type { Identity } from '../../etcd/credentials.ts';
 import { fromHex } from '../../etcd/endpoint.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { emptyFolder } from '../download.ts';
+import { emptyFolder } from '../restore/download.ts';
 import { Failure, wordsOf } from '../failure.ts';
 import { Source } from '../history/follow/source.ts';
-import type { Answer } from '../task.ts';
+import type { Answer } from '../protocol/task.ts';
 import { KeyRange } from './key-range.ts';
-import type { RestoreKeysTask } from './keys-task.ts';
+import type { RestoreKeysTask } from '../protocol/keys-task.ts';
 import { countKeys, endedLeases, limitIn, readKeys, writeKeys, type Write } from './live-keys.ts';
 import { OldKeys, sizeOf, type OldKey } from './old-keys.ts';
 import { Tally, verdictOn, type Verdict } from './outcome.ts';

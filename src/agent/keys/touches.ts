@@ -7,7 +7,7 @@ import { entriesOf } from '../history/reader.ts';
 import { stretchesOf } from '../history/stretches.ts';
 import { withinTime } from '../silence.ts';
 import type { KeyRange } from './key-range.ts';
-import type { RestoreKeysTask } from './keys-task.ts';
+import type { RestoreKeysTask } from '../protocol/keys-task.ts';
 import type { OldKeys } from './old-keys.ts';
 import { ownListing, shelfOf, type KeysTools } from './own-history.ts';
 

@@ -11,8 +11,8 @@ import {
   type Stretch,
 } from '../history/stretches.ts';
 import { edgesOf, wayTo, type Moment, type Nearest, type NoWay, type Way } from '../history/way.ts';
-import { withMoreHistory } from '../wanted.ts';
-import type { Replay, Target } from './replay-task.ts';
+import { withMoreHistory } from '../protocol/wanted.ts';
+import type { Replay, Target } from '../protocol/replay-task.ts';
 
 export interface Choice {
   readonly snapshot: Snapshot;

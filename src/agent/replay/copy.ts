@@ -11,13 +11,13 @@ import { copyServerName } from '../../etcd/restore.ts';
 import { blobsOf, readingMs } from '../../etcd/snapshot.ts';
 import { serverStream } from '../../etcd/wire.ts';
 import { bytes } from '../../values/quantity.ts';
-import { CheckedStream } from '../check-stream.ts';
-import type { SaveTools } from '../copy-member.ts';
+import { CheckedStream } from '../formats/check-stream.ts';
+import type { SaveTools } from '../restore/copy-member.ts';
 import { Failure } from '../failure.ts';
 import { encodeRequest } from '../history/requests.ts';
 import { readIdentity } from '../identity.ts';
-import { onceStarted } from '../once-started.ts';
-import { withRoom } from '../restored-volume.ts';
+import { onceStarted } from '../restore/once-started.ts';
+import { withRoom } from '../formats/restored-volume.ts';
 import { withinTime } from '../silence.ts';
 import { Feeder } from './feeder.ts';
 

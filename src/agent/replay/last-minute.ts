@@ -3,7 +3,7 @@
 import { clockSlackMs, milliseconds } from '../../values/time.ts';
 import type { Shelf } from '../history/shelf.ts';
 import { stretchesOf, type Listing } from '../history/stretches.ts';
-import type { Target } from './replay-task.ts';
+import type { Target } from '../protocol/replay-task.ts';
 
 interface Waiting {
   readonly now: () => number;

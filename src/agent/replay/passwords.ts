@@ -3,12 +3,12 @@
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { StoreError } from '../../errors.ts';
-import { entriesOf, pageInside, readBucket } from '../bbolt.ts';
-import { leavesOf, listsOfBuckets, newestMeta, type Page } from '../database-file.ts';
-import { download, type FetchTools } from '../download.ts';
+import { entriesOf, pageInside, readBucket } from '../formats/bbolt.ts';
+import { leavesOf, listsOfBuckets, newestMeta, type Page } from '../formats/database-file.ts';
+import { download, type FetchTools } from '../restore/download.ts';
 import { Failure } from '../failure.ts';
 import type { Snapshot } from '../history/stretches.ts';
-import { seal } from '../sealed-file.ts';
+import { seal } from '../formats/sealed-file.ts';
 
 /** `snapshots`: the newest first. Undefined if the base is the newest one of its etcd cluster. */
 export function newerThan(base: Snapshot, snapshots: readonly Snapshot[]): Snapshot | undefined {

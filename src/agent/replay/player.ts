@@ -5,7 +5,7 @@ import { Failure } from '../failure.ts';
 import type { Entry } from '../history/entry.ts';
 import type { Requests } from '../history/requests.ts';
 import type { Copy } from './copy.ts';
-import type { Reached } from './replay-task.ts';
+import type { Reached } from '../protocol/replay-task.ts';
 
 /** Each message costs a write to the disk, and a question. Larger ones gain nothing. */
 const most = { requests: 2_000, bytes: 2 ** 20 };

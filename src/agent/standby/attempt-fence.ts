@@ -2,7 +2,7 @@
 // Danger avoided: a feeder that was cut off or frozen fences a source that its successor has opened, or opens one that its successor has fenced.
 import { attemptAlarm } from '../../etcd/fence-alarms.ts';
 import type { Endpoints } from './endpoints.ts';
-import { endFence, FenceRefused, keepFence, raiseFence } from './fence.ts';
+import { endFence, FenceRefused, keepFence, raiseFence } from '../history/fence.ts';
 import type { SourceLine } from './source-line.ts';
 import type { Turns } from './waiting.ts';
 

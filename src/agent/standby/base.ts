@@ -2,7 +2,7 @@
 // Danger avoided: the source compacts while the members are restored. So the watch runs before the snapshot begins.
 import { randomBytes } from 'node:crypto';
 import { firstIndex } from '../../etcd/first-index.ts';
-import type { Base, FeederState, Origin } from './feed-task.ts';
+import type { Base, FeederState, Origin } from '../protocol/feed-task.ts';
 import type { BaseHeader } from './fetch-base.ts';
 import { Reading } from './reading.ts';
 import { saveSnapshot, type SnapshotFile } from './snapshot-file.ts';

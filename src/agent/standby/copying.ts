@@ -4,7 +4,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
 import { LeadError } from '../replay/lead-error.ts';
 import type { BaseTaker } from './base.ts';
-import type { CopyState, FedCopy } from './feed-task.ts';
+import type { CopyState, FedCopy } from '../protocol/feed-task.ts';
 import { Feeding } from './feeding.ts';
 import { Members } from './members.ts';
 import { Reading } from './reading.ts';

@@ -6,7 +6,7 @@ import { fromHex, toHex } from '../../etcd/endpoint.ts';
 import { Session } from '../../etcd/login.ts';
 import { isAtLeast } from '../../etcd/versions.ts';
 import { addressesOf, addressOf, keyOf, whyNoEtcd, type Address } from './address.ts';
-import type { Answering, FeedTask, Origin } from './feed-task.ts';
+import type { Answering, FeedTask, Origin } from '../protocol/feed-task.ts';
 import { SourceLine } from './source-line.ts';
 import { sourceIdentity, sourceLogins } from './source-secrets.ts';
 import { field, Halt, ofSource, Trouble, type Problem } from './trouble.ts';

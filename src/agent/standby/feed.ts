@@ -7,7 +7,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { endAttempts } from './attempt-fence.ts';
 import { BaseTaker, type Taken } from './base.ts';
 import { Copying } from './copying.ts';
-import type { AddressedOrder, FedCopy, FeederState, Order } from './feed-task.ts';
+import type { AddressedOrder, FedCopy, FeederState, Order } from '../protocol/feed-task.ts';
 import { Lookout } from './lookout.ts';
 import { Switch, type SwitchTools } from './switch.ts';
 import type { FeedTools } from './tools.ts';

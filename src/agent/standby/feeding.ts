@@ -7,7 +7,7 @@ import { isNeeded, type Content } from '../history/entry.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
 import { encodeRequest, Requests } from '../history/requests.ts';
 import { Defragmenter } from './defragmenter.ts';
-import type { FedCopy } from './feed-task.ts';
+import type { FedCopy } from '../protocol/feed-task.ts';
 import { refuseUncheckedChange } from './fence-rights.ts';
 import { hashAt, verdictOf, type Hash } from './hash.ts';
 import type { Members } from './members.ts';

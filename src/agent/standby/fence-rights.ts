@@ -7,7 +7,7 @@ import { isAtLeast } from '../../etcd/versions.ts';
 import { checksRightsWhileCorruptFrom } from '../../etcd/vulnerabilities.ts';
 import { same } from '../../values/same.ts';
 import type { Endpoints } from './endpoints.ts';
-import { corruptAlarms } from './fence.ts';
+import { corruptAlarms } from '../history/fence.ts';
 import type { SourceLine } from './source-line.ts';
 import { Trouble } from './trouble.ts';
 import { changedPasswords, hasAuth, type Users } from './users.ts';

@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { indexLead } from '../../etcd/first-index.ts';
 import { restorePaths } from '../../etcd/restore.ts';
-import { emptyFolder } from '../download.ts';
+import { emptyFolder } from '../restore/download.ts';
 import { Failure, wordsOf } from '../failure.ts';
-import { refuseUnfit, type Database } from '../find-snapshot.ts';
-import { noteFirstIndex } from '../lift-index.ts';
-import { noteSource, restoredBefore, withRoom } from '../restored-volume.ts';
+import { refuseUnfit, type Database } from '../restore/find-snapshot.ts';
+import { noteFirstIndex } from '../restore/lift-index.ts';
+import { noteSource, restoredBefore, withRoom } from '../formats/restored-volume.ts';
 import { withinTime } from '../silence.ts';
-import type { Answer } from '../task.ts';
-import { reporting, type ReadTools } from '../transfer.ts';
-import { feederKeyFile, type FetchBaseTask } from './feed-task.ts';
-import { securedRequest } from './secured.ts';
+import type { Answer } from '../protocol/task.ts';
+import { reporting, type ReadTools } from '../snapshot/transfer.ts';
+import { feederKeyFile, type FetchBaseTask } from '../protocol/feed-task.ts';
+import { securedRequest } from '../protocol/secured.ts';
 
 /** As JSON in the header `baseHeader`, with indexes in decimal digits. */
 export interface BaseHeader extends Database {

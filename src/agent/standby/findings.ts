@@ -7,7 +7,7 @@ import { TLSSocket } from 'node:tls';
 import { contextOf, type Identity } from '../../etcd/credentials.ts';
 import { etcdError } from '../../etcd/grpc-errors.ts';
 import { answerMs, type Line } from '../history/follow/line.ts';
-import type { Finding } from './feed-task.ts';
+import type { Finding } from '../protocol/feed-task.ts';
 import { hashAt, verdictOf } from './hash.ts';
 
 export interface Looking {

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { Follower } from '../history/follow/follower.ts';
 import type { Listener } from '../history/follow/listener.ts';
 import { noDigest } from '../history/follow/transactions.ts';
-import type { Cause } from '../history/record-task.ts';
+import type { Cause } from '../protocol/record-task.ts';
 import { Spool } from './spool.ts';
 import type { FeedTools } from './tools.ts';
 import { diskFull, Halt, ofSource, type Problem } from './trouble.ts';

@@ -7,11 +7,11 @@ import type { Connection } from '../../etcd/connection.ts';
 import { Maintenance } from '../../etcd/gen/rpc_pb.ts';
 import { blobsOf } from '../../etcd/snapshot.ts';
 import { serverStream } from '../../etcd/wire.ts';
-import { CheckedStream, type Database } from '../check-stream.ts';
+import { CheckedStream, type Database } from '../formats/check-stream.ts';
 import { storedIn, type StoredHoldings } from '../history/holdings.ts';
-import { withRoom } from '../restored-volume.ts';
+import { withRoom } from '../formats/restored-volume.ts';
 import { withinTime } from '../silence.ts';
-import { joinPieces } from '../transfer.ts';
+import { joinPieces } from '../snapshot/transfer.ts';
 
 export interface Giver {
   readonly connection: Connection;

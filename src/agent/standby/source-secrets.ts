@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { contextOf, type Identity, type Login } from '../../etcd/credentials.ts';
 import { identityPaths } from '../../etcd/tls-arguments.ts';
 import { passwordIn } from '../../values/password.ts';
-import { feederFolders, sourcePasswordFile, type FeedTask } from './feed-task.ts';
+import { feederFolders, sourcePasswordFile, type FeedTask } from '../protocol/feed-task.ts';
 import { field, Trouble } from './trouble.ts';
 
 /** A Secret does not have to have each key, so a missing file is empty. */

@@ -4,7 +4,7 @@ import { isEnabledByLogin, readAuthStatus } from '../../etcd/auth-calls.ts';
 import { Auth } from '../../etcd/gen/rpc_pb.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
 import type { Endpoints } from './endpoints.ts';
-import { withoutFences } from './fence.ts';
+import { withoutFences } from '../history/fence.ts';
 import { saveSnapshot } from './snapshot-file.ts';
 import type { SourceLine } from './source-line.ts';
 import { ofSource } from './trouble.ts';

@@ -4,9 +4,9 @@
 import { wordsOf } from '../failure.ts';
 import { AttemptFence, Expired, type FenceTools } from './attempt-fence.ts';
 import type { Copying } from './copying.ts';
-import type { SwitchFailure, SwitchState } from './feed-task.ts';
+import type { SwitchFailure, SwitchState } from '../protocol/feed-task.ts';
 import type { Feeding } from './feeding.ts';
-import { FenceRefused } from './fence.ts';
+import { FenceRefused } from '../history/fence.ts';
 import type { FeedTools } from './tools.ts';
 import { Halt, isAboutSource, ofSource, shown, Trouble } from './trouble.ts';
 import { pause, unless } from './waiting.ts';

@@ -1,6 +1,6 @@
 // What the parts of the feeder share.
 import type { Endpoints } from './endpoints.ts';
-import type { FeedTask } from './feed-task.ts';
+import type { FeedTask } from '../protocol/feed-task.ts';
 import type { SourceUsers } from './source-users.ts';
 import type { SpoolLimits } from './spool.ts';
 import type { Bell } from './waiting.ts';

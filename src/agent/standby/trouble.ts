@@ -1,7 +1,7 @@
 // What keeps the feeder from feeding, as errors with the cause that the state names.
 import { etcdError } from '../../etcd/grpc-errors.ts';
 import { Failure, wordsOf } from '../failure.ts';
-import type { AskPerson, BeginAgain, FeedTrouble } from './feed-task.ts';
+import type { AskPerson, BeginAgain, FeedTrouble } from '../protocol/feed-task.ts';
 
 /** The feeder tries again. */
 export class Trouble extends Error {

@@ -1,7 +1,7 @@
 // The writes: one Secret or ConfigMap for each step, except in a trial.
 import { randomBytes } from 'node:crypto';
 import { annotations } from '../../crd/labels.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { Bug } from '../../errors.ts';

@@ -1,5 +1,5 @@
 // The Certificate that cert-manager fulfils. Pure.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { same } from '../../values/same.ts';

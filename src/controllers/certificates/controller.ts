@@ -3,9 +3,9 @@ import { connect } from 'node:tls';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
 import { connectAnew } from '../../etcd/new-connection.ts';
 import type { KubeObject } from '../../kube/objects.ts';
-import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
-import { isNews, OpenOperations } from '../open-operations.ts';
-import { isOfKind, portsOf } from '../passes.ts';
+import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../runtime/loop.ts';
+import { isNews, OpenOperations } from '../shared/open-operations.ts';
+import { isOfKind, portsOf } from '../runtime/passes.ts';
 import { glances } from './glances.ts';
 import { reconcileCertificates, type CertificatePorts } from './reconcile.ts';
 

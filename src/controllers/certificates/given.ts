@@ -1,7 +1,7 @@
 // What others give: the certificate of the members, more CAs for clients, and a list of client certificates that are refused.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../crd/labels.ts';
-import { isSecretName } from '../../crd/patterns.ts';
+import { isSecretName } from '../../crd/schema/patterns.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';

@@ -1,7 +1,7 @@
 // The operator is not allowed to watch Secrets. So between two passes it reads those that the spec names, and nothing else.
 import { orAbsent } from '../../kube/absent.ts';
 import { secrets } from '../../kube/objects.ts';
-import type { PassSources } from '../passes.ts';
+import type { PassSources } from '../runtime/passes.ts';
 import { versionOf, type Versions } from './given.ts';
 
 export interface Glance {

@@ -1,6 +1,6 @@
 // The passwords with which the operator logs in at members that ask for no certificate, read from their Secrets.
 import { etcdClusters } from '../../crd/kinds.ts';
-import { isSecretName } from '../../crd/patterns.ts';
+import { isSecretName } from '../../crd/schema/patterns.ts';
 import { loginKey, tlsNames } from '../../crd/tls-names.ts';
 import { EtcdError, KubeError } from '../../errors.ts';
 import { operatorUser } from '../../etcd/auth.ts';

@@ -1,9 +1,9 @@
 // One observation of the certificates of a cluster. The Secrets are read by their names, so the operator never lists Secrets of others.
 import { withDefaults } from '../../crd/defaults.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { cameBack } from '../../crd/origin.ts';
+import { cameBack } from '../../crd/helpers/origin.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { clientPort, peerPort } from '../../etcd/arguments.ts';
 import { orAbsent } from '../../kube/absent.ts';
@@ -16,9 +16,9 @@ import { blocksIn, certificatesIn } from '../../pki/certificate.ts';
 import { bundleIn } from '../../pki/secret-data.ts';
 import { milliseconds } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { keyOf } from '../loop.ts';
-import type { UserScopes } from '../cluster-users.ts';
-import { OpenOperations } from '../open-operations.ts';
+import { keyOf } from '../runtime/loop.ts';
+import type { UserScopes } from '../shared/cluster-users.ts';
+import { OpenOperations } from '../shared/open-operations.ts';
 import type { ObservedCertificates, Published } from './observed.ts';
 import {
   authoritySeen,

@@ -1,5 +1,5 @@
 // One observation of the certificates of a cluster: everything that a decision can use. Keys are not in it.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { NewConnection } from '../../etcd/new-connection.ts';
 import type { Authority } from '../../pki/authority.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';

@@ -1,5 +1,5 @@
 // Reads the Secrets and the ConfigMap that the operator writes for a cluster, each by its name.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { labels } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { orAbsent } from '../../kube/absent.ts';

@@ -1,11 +1,11 @@
 // Reads the EtcdUsers of a cluster, but only while a change of its CAs waits for them, or a new user needs a free name: there can be hundreds.
-import { usernamesOf } from '../../crd/accounts.ts';
-import { grantsName, readGrants } from '../../crd/grants.ts';
+import { usernamesOf } from '../../crd/helpers/accounts.ts';
+import { grantsName, readGrants } from '../../crd/helpers/grants.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { orAbsent, orUnknown } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMaps } from '../../kube/objects.ts';
-import { userLists, type UserScopes } from '../cluster-users.ts';
+import { userLists, type UserScopes } from '../shared/cluster-users.ts';
 import type { ObservedCertificates } from './observed.ts';
 import { secretsOfUsers } from './readers.ts';
 import { certificateUsers, userLeaf } from './wanted.ts';

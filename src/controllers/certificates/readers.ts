@@ -1,8 +1,8 @@
 // Whether applications have read what the operator last wrote for them. The Secrets of EtcdUsers follow the Secret in `status.tls.clientSecret`.
 // Danger avoided: members show a certificate of a CA that an application does not know, or forget the CA of its certificate. Pure.
-import { accessOf, clusterOfUser } from '../../crd/access.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
+import { accessOf, clusterOfUser } from '../../crd/helpers/access.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { hash } from '../../values/hash.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds } from '../../values/time.ts';

@@ -8,7 +8,7 @@ import type { Told } from '../../kube/events.ts';
 import type { Name } from '../../kube/kube.ts';
 import { configMaps } from '../../kube/objects.ts';
 import { rfc3339 } from '../../values/time.ts';
-import { observeAgainMs, type PassPorts } from '../passes.ts';
+import { observeAgainMs, type PassPorts } from '../runtime/passes.ts';
 import { executeCertificateStep, noteRefusal } from './act.ts';
 import type { Glance } from './glances.ts';
 import { observeCertificates, type ObservedWithKeys, type CertificateSources } from './observe.ts';

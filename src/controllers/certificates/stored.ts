@@ -1,5 +1,5 @@
 // The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `Stored`, which is never logged.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import type { ConfigMap, KubeObject, ObjectMeta, Pod, Secret } from '../../kube/objects.ts';
 import {

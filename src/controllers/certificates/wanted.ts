@@ -1,5 +1,5 @@
 // Which certificates a cluster needs, and for which names. Pure.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { isServerName } from '../../crd/validate.ts';
 import { canonicalName } from '../../values/server-name.ts';

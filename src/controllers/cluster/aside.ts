@@ -1,7 +1,7 @@
 // Executes the act that runs beside the plan. Its failure ends no pass, and changes no condition of the cluster.
 import { disposition, EtcdError, KubeError } from '../../errors.ts';
 import type { Act } from './gates/rule.ts';
-import type { RefusedStep } from './observed/grants.ts';
+import type { RefusedStep } from './observed/auth/grants.ts';
 import { targetOf, type Step } from './steps/step.ts';
 
 export interface Outcome {

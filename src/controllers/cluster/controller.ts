@@ -1,11 +1,11 @@
 // Starts the controller of EtcdClusters: which objects it watches, and how it reports to log, Events and metrics.
-import { feeders } from '../../agent/standby/ask-feeder.ts';
-import type { EtcdOperation } from '../../crd/etcdoperation.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import { feeders } from '../../agent/protocol/ask-feeder.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdOperations, etcdSnapshotSchedules, etcdUsers } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Etcd } from '../../etcd/etcd.ts';
-import type { BackOff } from '../../kube/backoff.ts';
+import type { BackOff } from '../../values/backoff.ts';
 import { monotonicClock } from '../../kube/clock.ts';
 import type { EventRecorder } from '../../kube/events.ts';
 import {
@@ -19,12 +19,12 @@ import {
   type KubeObject,
   type Pod,
 } from '../../kube/objects.ts';
-import { allOpen, type Shares } from '../../kube/own-shares.ts';
-import { namespaceIn } from '../../kube/share-table.ts';
+import { allOpen, type Shares } from '../../kube/sharding/own-shares.ts';
+import { namespaceIn } from '../../kube/sharding/share-table.ts';
 import type { Change, Watched } from '../../kube/watcher.ts';
 import type { Metrics } from '../../process/metrics.ts';
 import type { Settings } from '../../process/settings.ts';
-import type { AgentSource } from '../agent-program.ts';
+import type { AgentSource } from '../agent-pod/program.ts';
 import {
   keyOf,
   scopesOf,
@@ -33,22 +33,22 @@ import {
   type ControllerOptions,
   type Loop,
   type LoopOptions,
-} from '../loop.ts';
-import { isNews } from '../open-operations.ts';
-import { isOfKind } from '../passes.ts';
-import { Census } from './census.ts';
-import { ClusterLimit, recheckMs } from './cluster-limit.ts';
+} from '../runtime/loop.ts';
+import { isNews } from '../shared/open-operations.ts';
+import { isOfKind } from '../runtime/passes.ts';
+import { Census } from './scheduling/census.ts';
+import { ClusterLimit, recheckMs } from './scheduling/cluster-limit.ts';
 import { Inaccessible } from './inaccessible.ts';
 import { Memory } from './memory.ts';
 import { memberOf } from './observe/join.ts';
 import type { SharedNodes } from './observe/shared-nodes.ts';
 import { nodeFacts, type NodeObject } from './observed/node.ts';
 import type { Observed } from './observed/observed.ts';
-import { Precedence } from './precedence.ts';
+import { Precedence } from './scheduling/precedence.ts';
 import { forget, reconcileCluster, type Ports } from './reconcile.ts';
-import { onBeat } from './rest.ts';
+import { onBeat } from './scheduling/rest.ts';
 import { targetOf } from './steps/step.ts';
-import { Turns } from './turns.ts';
+import { Turns } from './scheduling/turns.ts';
 import { visit } from './visit.ts';
 
 export interface ClusterOptions extends ControllerOptions {

@@ -1,7 +1,7 @@
 // Clusters whose status is old, because Kubernetes refuses what the operator needs for them. A metric, Events and /readyz tell it instead.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
-import type { ControllerOptions } from '../loop.ts';
+import type { ControllerOptions } from '../runtime/loop.ts';
 
 export class Inaccessible {
   readonly #options: Pick<ControllerOptions, 'kube' | 'events' | 'metrics'>;

@@ -1,14 +1,14 @@
 // One pass over one cluster: observe → plan → report → act. The operator writes the status before it acts, under the resourceVersion that it
 // has read. If two operators decide the same, one of them gets a Conflict and does not act.
-import type { EtcdCluster, EtcdClusterStatus } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import { disposition, EtcdError, isRefusal, KubeError, PasswordRefused } from '../../errors.ts';
 import type { Told } from '../../kube/events.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds } from '../../values/time.ts';
-import { observeAgainMs } from '../passes.ts';
-import { writeStatus } from '../status.ts';
+import { observeAgainMs } from '../runtime/passes.ts';
+import { writeStatus } from '../runtime/status.ts';
 import { actAside } from './aside.ts';
 import { clusterName } from './assess/identity.ts';
 import { decide } from './decide.ts';
@@ -22,7 +22,7 @@ import type { Plan } from './plan.ts';
 import { eventsOf } from './report/plan.ts';
 import { statusOf } from './report/status.ts';
 import { forbidden, tooManyObjects } from './report/unobserved.ts';
-import { pulseEveryMs, restsUntil } from './rest.ts';
+import { pulseEveryMs, restsUntil } from './scheduling/rest.ts';
 import type { Clients } from './steps/definition.ts';
 import { execute, isFinal, type Step, type StepKind } from './steps/step.ts';
 

@@ -1,6 +1,6 @@
 // Which clusters EtcdUsers name, as the watch reports it. Kubernetes 1.30 cannot select them by a field, so only these clusters list them.
-import { clusterOfUser } from '../../crd/access.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
+import { clusterOfUser } from '../../crd/helpers/access.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import type { Change } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
 

@@ -1,14 +1,22 @@
 // Takes the snapshots that a history needs, and deletes them when it no longer does. Any whole snapshot in the same folder counts. Pure.
-import { startIn } from '../../agent/names.ts';
-import type { HistoryState } from '../../agent/history/record-task.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { startIn } from '../../agent/protocol/names.ts';
+import type { HistoryState } from '../../agent/protocol/record-task.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
-import { isNotedAsSought } from '../../crd/origin.ts';
-import { isStandby } from '../../crd/phases.ts';
+import { isNotedAsSought } from '../../crd/helpers/origin.ts';
+import { isStandby } from '../../crd/schema/phases.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { milliseconds } from '../../values/time.ts';
-import { baseEveryMs, hasKeysOfHistory, isBase, isBeside, isUsableBase, mostTransactions, takenAt } from '../bases.ts';
+import {
+  baseEveryMs,
+  hasKeysOfHistory,
+  isBase,
+  isBeside,
+  isUsableBase,
+  mostTransactions,
+  takenAt,
+} from '../shared/bases.ts';
 import type { ObservedHistory } from './observed.ts';
 import { ageOf, recorderOf, saidForSpec, saidOfCluster } from './recorder.ts';
 

@@ -3,11 +3,11 @@ import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/ki
 import { labels } from '../../crd/labels.ts';
 import type { Scope } from '../../kube/kube.ts';
 import { configMaps, pods, type KubeObject } from '../../kube/objects.ts';
-import { namespaceIn } from '../../kube/share-table.ts';
+import { namespaceIn } from '../../kube/sharding/share-table.ts';
 import type { Watched } from '../../kube/watcher.ts';
-import type { AgentSource } from '../agent-program.ts';
-import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
-import { portsOf } from '../passes.ts';
+import type { AgentSource } from '../agent-pod/program.ts';
+import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../runtime/loop.ts';
+import { portsOf } from '../runtime/passes.ts';
 import type { Remembered } from './observe.ts';
 import { historyAppName } from './recorder-pod.ts';
 import { reconcileHistory, type HistoryPorts } from './reconcile.ts';

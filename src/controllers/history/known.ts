@@ -1,7 +1,7 @@
 // What the operator has last said about a history. Pure.
-import { historyNoteIn } from '../../crd/history-note.ts';
-import type { BackupStatus } from '../../crd/history.ts';
-import { replacementNote } from '../../crd/replacement.ts';
+import { historyNoteIn } from '../../crd/helpers/history-note.ts';
+import type { BackupStatus } from '../../crd/schema/history.ts';
+import { replacementNote } from '../../crd/helpers/replacement.ts';
 import type { ObservedHistory } from './observed.ts';
 
 /** Somebody can have deleted the note. */

@@ -1,10 +1,10 @@
 // Marks the EtcdSnapshots whose data the recorder no longer finds, as after a lifecycle rule of the bucket. Their own controller reports that. Pure.
 // Danger avoided: a snapshot stays Ready, and only a restore shows that its data is gone.
-import { snapshotID } from '../../agent/names.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { snapshotID } from '../../agent/protocol/names.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../crd/labels.ts';
 import { clockSlackMs, milliseconds, rfc3339 } from '../../values/time.ts';
-import { isBeside } from '../bases.ts';
+import { isBeside } from '../shared/bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import type { ObservedHistory } from './observed.ts';
 import { saidForSpec } from './recorder.ts';

@@ -1,11 +1,11 @@
 // One observation of the history of a cluster: everything that a decision can use.
-import type { HistoryState } from '../../agent/history/record-task.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
+import type { HistoryState } from '../../agent/protocol/record-task.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import type { ConfigMap, Pod } from '../../kube/objects.ts';
-import type { Program } from '../agent-container.ts';
-import type { MemberSeen } from '../healthy-members.ts';
+import type { Program } from '../agent-pod/container.ts';
+import type { MemberSeen } from '../shared/healthy-members.ts';
 
 export interface ObservedHistory {
   /** Milliseconds since the epoch: the only clock of a decision. */

@@ -1,6 +1,6 @@
 // One pass over the history of a cluster: observe → plan → act → report. The note follows the acts, so it has their refusals. Two operators
 // cannot do the same twice: a creation has a fixed name, and a deletion names the UID.
-import { historyNoteKey, historyNoteName, type HistoryNote } from '../../crd/history-note.ts';
+import { historyNoteKey, historyNoteName, type HistoryNote } from '../../crd/helpers/history-note.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { isInEndingNamespace, isRefusal, KubeError } from '../../errors.ts';
@@ -8,8 +8,8 @@ import { orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { configMaps, pods, type KubeObject } from '../../kube/objects.ts';
 import type { HistoryFigures } from '../../process/history-metrics.ts';
-import { createOneOf } from '../agent-create.ts';
-import type { PassPorts } from '../passes.ts';
+import { createOneOf } from '../agent-pod/create.ts';
+import type { PassPorts } from '../runtime/passes.ts';
 import { baseSteps, type BaseStep } from './bases.ts';
 import { markSteps, type MarkStep } from './missing-data.ts';
 import { observeHistory, type HistorySources } from './observe.ts';

@@ -1,20 +1,20 @@
 // The Pod that records the history of a cluster. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import type { RecordTask } from '../../agent/history/record-task.ts';
-import { agentContainer } from '../../agent/task.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { RecordTask } from '../../agent/protocol/record-task.ts';
+import { agentContainer } from '../../agent/protocol/task.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
-import { isStandby } from '../../crd/phases.ts';
-import { notedSuccessor } from '../../crd/replacement.ts';
+import { isStandby } from '../../crd/schema/phases.ts';
+import { notedSuccessor } from '../../crd/helpers/replacement.ts';
 import type { KubeObject, ObjectMeta, Pod, Raw } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
-import { agentContainerOf, mountsOf, type Program } from '../agent-container.ts';
-import { endpointOf, identityOf } from '../agent-member.ts';
-import { besideOthers } from '../agent-node.ts';
-import { agentPod, leavingDeadNodes, variantsOf, type PodVariants, type Standing } from '../agent-pod.ts';
-import { earlierIDs } from '../bases.ts';
+import { agentContainerOf, mountsOf, type Program } from '../agent-pod/container.ts';
+import { endpointOf, identityOf } from '../agent-pod/member.ts';
+import { besideOthers } from '../agent-pod/node.ts';
+import { agentPod, leavingDeadNodes, variantsOf, type PodVariants, type Standing } from '../agent-pod/pod.ts';
+import { earlierIDs } from '../shared/bases.ts';
 
 /** In `app.kubernetes.io/name`. */
 export const historyAppName = 'etcd-history';

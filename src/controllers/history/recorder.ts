@@ -1,9 +1,9 @@
 // Keeps one recorder for a cluster that has a history. Also while the cluster is paused: a pause is about members. Pure.
-import type { HistoryState } from '../../agent/history/record-task.ts';
+import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import { labels } from '../../crd/labels.ts';
 import { condition, type Pod } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
-import type { PodVariants } from '../agent-pod.ts';
+import type { PodVariants } from '../agent-pod/pod.ts';
 import type { ObservedHistory } from './observed.ts';
 import { differs, recorderPods, recordTask } from './recorder-pod.ts';
 

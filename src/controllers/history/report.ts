@@ -1,8 +1,8 @@
 // The note from which the status of the cluster comes, the Events, and the metrics. Pure.
-import type { Cause, HistoryState } from '../../agent/history/record-task.ts';
-import { historyNoteIn, historyNoteMs, type HistoryNote } from '../../crd/history-note.ts';
-import type { BackupStatus } from '../../crd/history.ts';
-import { listedSpans } from '../../crd/listed-spans.ts';
+import type { Cause, HistoryState } from '../../agent/protocol/record-task.ts';
+import { historyNoteIn, historyNoteMs, type HistoryNote } from '../../crd/helpers/history-note.ts';
+import type { BackupStatus } from '../../crd/schema/history.ts';
+import { listedSpans } from '../../crd/helpers/listed-spans.ts';
 import type { Told } from '../../kube/events.ts';
 import type { HistoryFigures } from '../../process/history-metrics.ts';
 import { durationMs } from '../../values/duration.ts';

@@ -1,17 +1,17 @@
 // The Pod of a trial: it restores the last hours of a history to a temporary volume, with the programs of a real restore. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import type { ReplayTask } from '../../agent/replay/replay-task.ts';
-import { agentContainer, identitiesFolder, type FetchTask, type Task } from '../../agent/task.ts';
-import type { Destination } from '../../crd/destination.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { ReplayTask } from '../../agent/protocol/replay-task.ts';
+import { agentContainer, identitiesFolder, type FetchTask, type Task } from '../../agent/protocol/task.ts';
+import type { Destination } from '../../crd/schema/destination.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { labels } from '../../crd/labels.ts';
 import { prepareCommand, replayCommand } from '../../etcd/replay.ts';
 import type { Raw } from '../../kube/objects.ts';
 import { wholeQuantity } from '../../values/quantity.ts';
-import { agentContainerOf, mountsOf, secret, type Program } from '../agent-container.ts';
-import { data, etcdContainer, proofContainer, temporaryVolume } from '../agent-etcd.ts';
-import { agentPod, variantsOf, type PodVariants } from '../agent-pod.ts';
-import type { MemberSeen } from '../healthy-members.ts';
+import { agentContainerOf, mountsOf, secret, type Program } from '../agent-pod/container.ts';
+import { data, etcdContainer, proofContainer, temporaryVolume } from '../agent-pod/etcd.ts';
+import { agentPod, variantsOf, type PodVariants } from '../agent-pod/pod.ts';
+import type { MemberSeen } from '../shared/healthy-members.ts';
 import { idOf, ownedBy } from './recorder-pod.ts';
 
 /** Without the label `records`, so the Pod is no recorder. Its owner tells its cluster. */

@@ -1,15 +1,15 @@
 // What the Pod of a trial has proven, and no more than that. Pure.
-import { startIn } from '../../agent/names.ts';
-import type { Reached } from '../../agent/replay/replay-task.ts';
-import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
-import type { TrialStatus } from '../../crd/history.ts';
+import { startIn } from '../../agent/protocol/names.ts';
+import type { Reached } from '../../agent/protocol/replay-task.ts';
+import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
+import type { TrialStatus } from '../../crd/schema/history.ts';
 import type { Told } from '../../kube/events.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { withFullStop } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { agentSeen, type AgentSeen } from '../agent-seen.ts';
-import { isLate, troubleOfWait } from '../agent-state.ts';
+import { agentSeen, type AgentSeen } from '../agent-pod/seen.ts';
+import { isLate, troubleOfWait } from '../agent-pod/state.ts';
 import { trialContainers } from './trial-pod.ts';
 
 export type Outcome = Omit<TrialStatus, 'time' | 'lastSuccessTime'>;

@@ -1,13 +1,13 @@
 // After each run of a schedule with `verify: Restore`, a Pod restores the last hours of the history. Its result goes into the note, and then the
 // Pod is deleted. No EtcdSnapshot depends on the result. Pure.
 // Danger avoided: everybody trusts a history that cannot be restored, or that has other data.
-import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
-import type { TrialStatus } from '../../crd/history.ts';
+import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
+import type { TrialStatus } from '../../crd/schema/history.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { hash } from '../../values/hash.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import type { PodVariants } from '../agent-pod.ts';
+import type { PodVariants } from '../agent-pod/pod.ts';
 import { knownBackup } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import { idOf } from './recorder-pod.ts';

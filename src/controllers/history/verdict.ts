@@ -1,16 +1,16 @@
 // Whether the history of a cluster is on time, and if not, why. Pure.
 // Danger avoided: nothing was stored for days, and everybody notices when a restore is needed.
-import type { HistoryState, Trouble } from '../../agent/history/record-task.ts';
-import { agentContainer } from '../../agent/task.ts';
+import type { HistoryState, Trouble } from '../../agent/protocol/record-task.ts';
+import { agentContainer } from '../../agent/protocol/task.ts';
 import type { Verdict } from '../../crd/conditions.ts';
-import { historyNoteIn } from '../../crd/history-note.ts';
-import { isStandby } from '../../crd/phases.ts';
-import { successorIn } from '../../crd/replacement.ts';
+import { historyNoteIn } from '../../crd/helpers/history-note.ts';
+import { isStandby } from '../../crd/schema/phases.ts';
+import { successorIn } from '../../crd/helpers/replacement.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { withFullStop } from '../../values/sentence.ts';
 import { milliseconds } from '../../values/time.ts';
-import { containerAtWork, troubleOfWait, waitOf } from '../agent-state.ts';
+import { containerAtWork, troubleOfWait, waitOf } from '../agent-pod/state.ts';
 import { openBase } from './bases.ts';
 import { clockSkewMs } from './clock-skew.ts';
 import { storedReplacement } from './known.ts';

@@ -1,13 +1,13 @@
 // What the types of operations with an agent share. Pure.
-import { agentContainer, type Answer } from '../../agent/task.ts';
-import type { EtcdOperation } from '../../crd/etcdoperation.ts';
+import { agentContainer, type Answer } from '../../agent/protocol/task.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { apiVersion, etcdOperations } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { ObjectMeta, Pod } from '../../kube/objects.ts';
 import { withFullStop } from '../../values/sentence.ts';
-import { answerIn } from '../agent-answer.ts';
-import type { PodVariants } from '../agent-pod.ts';
-import { containerAtWork, isCorrected, troubleOfWait, waitOf } from '../agent-state.ts';
+import { answerIn } from '../agent-pod/answer.ts';
+import type { PodVariants } from '../agent-pod/pod.ts';
+import { containerAtWork, isCorrected, troubleOfWait, waitOf } from '../agent-pod/state.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, type OperationProgress } from './progress.ts';
 

@@ -1,15 +1,15 @@
 // The Pod that writes for a CheckPerformance. Pure.
 import type { V1Affinity, V1PodSpec } from '@kubernetes/client-node';
-import type { CheckTask } from '../../agent/check/check-task.ts';
-import { agentContainer } from '../../agent/task.ts';
-import { checkAgentName, checkIn } from '../../crd/check-asked.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdOperation } from '../../crd/etcdoperation.ts';
+import type { CheckTask } from '../../agent/protocol/check-task.ts';
+import { agentContainer } from '../../agent/protocol/task.ts';
+import { checkAgentName, checkIn } from '../../crd/schema/check-asked.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Pod, Raw } from '../../kube/objects.ts';
-import { agentContainerOf, type Program } from '../agent-container.ts';
-import { endpointOf, identityOf } from '../agent-member.ts';
-import { agentPod, variantsOf, type PodVariants } from '../agent-pod.ts';
+import { agentContainerOf, type Program } from '../agent-pod/container.ts';
+import { endpointOf, identityOf } from '../agent-pod/member.ts';
+import { agentPod, variantsOf, type PodVariants } from '../agent-pod/pod.ts';
 import { ownedByOperation } from './agent.ts';
 
 export function checkTask({ metadata, spec }: EtcdOperation, cluster: EtcdCluster): CheckTask {

@@ -1,8 +1,8 @@
 // Why a CheckPerformance does not begin. Pure.
 // Danger avoided: a test fills the database, or ends a leader that the cluster cannot do without.
-import { checkIn, type Check } from '../../crd/check-asked.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdOperation } from '../../crd/etcdoperation.ts';
+import { checkIn, type Check } from '../../crd/schema/check-asked.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { minorOf } from '../../etcd/versions.ts';
 import { bytes, wholeQuantity } from '../../values/quantity.ts';
 import { milliseconds } from '../../values/time.ts';

@@ -1,7 +1,7 @@
 // The verdict of a CheckPerformance, its sentence, and what to change. Pure.
-import type { Disk, Measured } from '../../agent/check/check-task.ts';
-import type { Check } from '../../crd/check-asked.ts';
-import type { CheckNote, CheckStatus } from '../../crd/check.ts';
+import type { Disk, Measured } from '../../agent/protocol/check-task.ts';
+import type { Check } from '../../crd/schema/check-asked.ts';
+import type { CheckNote, CheckStatus } from '../../crd/schema/check.ts';
 import { listed } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 

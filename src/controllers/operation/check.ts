@@ -1,16 +1,16 @@
 // The progress of a CheckPerformance. The cluster notes the test, an agent writes and measures, the rule `faults` ends leaders, and the rule
 // `check` deletes the keys and then the note. Pure.
 // Danger avoided: keys stay for ever. So no agent exists before the note, and the operation is complete only after it.
-import type { CheckLine } from '../../agent/check/check-task.ts';
-import { agentContainer } from '../../agent/task.ts';
-import { checkIn } from '../../crd/check-asked.ts';
-import type { CheckNote, CheckStatus } from '../../crd/check.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { CheckLine } from '../../agent/protocol/check-task.ts';
+import { agentContainer } from '../../agent/protocol/task.ts';
+import { checkIn } from '../../crd/schema/check-asked.ts';
+import type { CheckNote, CheckStatus } from '../../crd/schema/check.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { reasons } from '../../crd/reasons.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
-import { parsed } from '../agent-answer.ts';
-import { isOver } from '../agent-state.ts';
+import { parsed } from '../agent-pod/answer.ts';
+import { isOver } from '../agent-pod/state.ts';
 import { answerOf, notStarted, withoutAnswer } from './agent.ts';
 import { checkPods } from './check-pod.ts';
 import { patienceMs, whyNoCheck } from './check-refusals.ts';

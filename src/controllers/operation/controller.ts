@@ -1,17 +1,17 @@
 // The controller of EtcdOperations. It reports their progress: the controller of clusters does what an operation asks for.
 // Only the types that read single keys in a history, and CheckPerformance, have an agent of their own.
-import type { EtcdOperation } from '../../crd/etcdoperation.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations } from '../../crd/kinds.ts';
-import { missingNote } from '../../crd/origin.ts';
+import { missingNote } from '../../crd/helpers/origin.ts';
 import { natureOf } from '../../crd/reasons.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Told } from '../../kube/events.ts';
 import { pods } from '../../kube/objects.ts';
 import { same } from '../../values/same.ts';
-import { createOneOf } from '../agent-create.ts';
-import type { Controller, ControllerOptions } from '../loop.ts';
-import { startController, type SmallController } from '../passes.ts';
-import { writeNote, type Writer } from '../status.ts';
+import { createOneOf } from '../agent-pod/create.ts';
+import type { Controller, ControllerOptions } from '../runtime/loop.ts';
+import { startController, type SmallController } from '../runtime/passes.ts';
+import { writeNote, type Writer } from '../runtime/status.ts';
 import { agentNotStarted } from './agent.ts';
 import { observeOperation, type OperationSources } from './observe.ts';
 import type { ObservedOperation } from './observed.ts';

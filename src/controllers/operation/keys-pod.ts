@@ -1,19 +1,19 @@
 // The Pod that reads the history for RestoreKeys and ListChanges, and its task. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import type { KeysTask, OfHistory, RestoreKeysTask } from '../../agent/keys/keys-task.ts';
-import { agentContainer, identitiesFolder } from '../../agent/task.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdOperation } from '../../crd/etcdoperation.ts';
-import type { RestoreKeys } from '../../crd/keys.ts';
+import type { KeysTask, OfHistory, RestoreKeysTask } from '../../agent/protocol/keys-task.ts';
+import { agentContainer, identitiesFolder } from '../../agent/protocol/task.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
+import type { RestoreKeys } from '../../crd/schema/keys.ts';
 import { annotations } from '../../crd/labels.ts';
 import type { Pod, Raw } from '../../kube/objects.ts';
 import { durationMs } from '../../values/duration.ts';
 import { hash } from '../../values/hash.ts';
 import { wholeQuantity } from '../../values/quantity.ts';
-import { agentContainerOf, mountsOf, secret, type Mounted, type Program } from '../agent-container.ts';
-import { endpointOf, identityOf } from '../agent-member.ts';
-import { agentPod, variantsOf, type PodVariants } from '../agent-pod.ts';
-import { earlierIDs } from '../bases.ts';
+import { agentContainerOf, mountsOf, secret, type Mounted, type Program } from '../agent-pod/container.ts';
+import { endpointOf, identityOf } from '../agent-pod/member.ts';
+import { agentPod, variantsOf, type PodVariants } from '../agent-pod/pod.ts';
+import { earlierIDs } from '../shared/bases.ts';
 import { ownedByOperation } from './agent.ts';
 
 /** The revision after which keys stay as they are. Undefined while the operation only reads. */

@@ -1,6 +1,6 @@
 // The result of RestoreKeys and ListChanges in words. The lists are in their own fields of the status. Pure.
-import type { Changes, Outcome, RestoreKeys } from '../../crd/keys.ts';
-import { openPrefixWarning } from '../../crd/open-prefix.ts';
+import type { Changes, Outcome, RestoreKeys } from '../../crd/schema/keys.ts';
+import { openPrefixWarning } from '../../crd/helpers/open-prefix.ts';
 
 export function outcomeInWords(asked: RestoreKeys, outcome: Outcome): string {
   const { missing, changed, leaseEnded, writtenSince, tooLarge, unchanged, added, warning } = outcome;

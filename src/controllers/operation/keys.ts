@@ -1,12 +1,12 @@
 // The progress of RestoreKeys and ListChanges. An agent does the work: one reads, and for RestoreKeys the next one writes. The status has the
 // revision of the preview before an agent that writes exists. So each such agent, however late, leaves later writes of clients alone. Pure.
-import type { KeysTask } from '../../agent/keys/keys-task.ts';
-import { agentContainer, type Answer } from '../../agent/task.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { KeysTask } from '../../agent/protocol/keys-task.ts';
+import { agentContainer, type Answer } from '../../agent/protocol/task.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
-import { isOver } from '../agent-state.ts';
+import { isOver } from '../agent-pod/state.ts';
 import { answerOf, endOf, notStarted, withoutAnswer } from './agent.ts';
 import { decryptionSecretOf, isOfStep, isWriter, keysPods, keysTask, stepOf } from './keys-pod.ts';
 import { changesInWords, outcomeInWords } from './keys-words.ts';

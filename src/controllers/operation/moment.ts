@@ -1,7 +1,7 @@
 // A restore to a moment that has not come yet, or to a text that is no time. Pure.
 // Danger avoided: somebody types 22:15 for 10:15, the operation waits, and replaces the data in the night.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { BackupStatus } from '../../crd/history.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { BackupStatus } from '../../crd/schema/history.ts';
 import { clockSlackMs, milliseconds, whyNoTime } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { refused, type OperationProgress } from './progress.ts';

@@ -1,7 +1,7 @@
 // One observation of an operation: all reads of a pass. Pods come before the cluster, so that the status of the cluster is not older than the Pods.
-import { agentContainer } from '../../agent/task.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdOperation } from '../../crd/etcdoperation.ts';
+import { agentContainer } from '../../agent/protocol/task.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import { etcdClusters, etcdOperations } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
@@ -9,9 +9,9 @@ import { isNamespaceEnding, orAbsent } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { condition, configMaps, pods, type Pod } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
-import { programOf, type AgentSource } from '../agent-program.ts';
-import { containerAtWork } from '../agent-state.ts';
-import type { PassSources } from '../passes.ts';
+import { programOf, type AgentSource } from '../agent-pod/program.ts';
+import { containerAtWork } from '../agent-pod/state.ts';
+import type { PassSources } from '../runtime/passes.ts';
 import type { ObservedOperation, PodSeen } from './observed.ts';
 
 export interface OperationSources extends PassSources {

@@ -1,8 +1,8 @@
 // One observation of an EtcdOperation and its cluster: everything that a decision can use.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdOperation } from '../../crd/etcdoperation.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
-import type { Program } from '../agent-container.ts';
+import type { Program } from '../agent-pod/container.ts';
 
 export interface ObservedOperation {
   /** Milliseconds since the epoch: the only clock of a decision. */

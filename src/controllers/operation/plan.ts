@@ -1,14 +1,14 @@
 // The plan for an operation: first what all types share, then the progress of each type. A new type gets a line in `operationTypes`, and its
 // function below. The work itself is a rule of the cluster, which sees that the operation exists. Pure.
-import type { EtcdCluster, MemberStatus } from '../../crd/etcdcluster.ts';
-import type { OperationType } from '../../crd/etcdoperation.ts';
-import { identityOf, isOwnRestore } from '../../crd/operation-note.ts';
-import { cameBack } from '../../crd/origin.ts';
-import { isStandby } from '../../crd/phases.ts';
+import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
+import type { OperationType } from '../../crd/schema/etcdoperation.ts';
+import { identityOf, isOwnRestore } from '../../crd/helpers/operation-note.ts';
+import { cameBack } from '../../crd/helpers/origin.ts';
+import { isStandby } from '../../crd/schema/phases.ts';
 import { natureOf, reasons } from '../../crd/reasons.ts';
 import { restoreReasons } from '../../crd/reasons/restore.ts';
 import { snapshotReasons } from '../../crd/reasons/snapshot.ts';
-import { dataRestoredBy } from '../../crd/restored-data.ts';
+import { dataRestoredBy } from '../../crd/helpers/restored-data.ts';
 import { durationMs } from '../../values/duration.ts';
 import { isJustCreated, isMadeSince, milliseconds } from '../../values/time.ts';
 import { keysProgress } from './keys.ts';

@@ -1,8 +1,8 @@
 // The words that all types of operations share. Pure.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdOperationStatus } from '../../crd/etcdoperation.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
-import type { PodVariants } from '../agent-pod.ts';
+import type { PodVariants } from '../agent-pod/pod.ts';
 
 /**
  * `waiting`: the operation cannot begin yet, and no rule works on it. `stalled`: a person must act. The operation then continues by itself.

@@ -1,7 +1,14 @@
 // The progress of a RecoverQuorum. The rules of the cluster do the work. The operation waits as long as its outage lasts, and no longer:
 // otherwise a forgotten operation would give members up at the next failure. Pure.
-import type { EtcdCluster, QuorumLossStatus } from '../../crd/etcdcluster.ts';
-import { availability, isLaterOutage, noticeMs, overlooked, whyNever, whyNotRecovered } from '../../crd/recovery.ts';
+import type { EtcdCluster, QuorumLossStatus } from '../../crd/schema/etcdcluster.ts';
+import {
+  availability,
+  isLaterOutage,
+  noticeMs,
+  overlooked,
+  whyNever,
+  whyNotRecovered,
+} from '../../crd/helpers/recovery.ts';
 import { listedShortly } from '../../values/sentence.ts';
 import { milliseconds } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';

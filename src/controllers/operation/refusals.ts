@@ -1,10 +1,10 @@
 // Why a task on running members cannot begin. It waits where that can help, and is refused for good otherwise. Pure.
-import type { BootstrapStatus, EtcdCluster, RecoveryStatus } from '../../crd/etcdcluster.ts';
-import { identityOf, isOwnRecovery } from '../../crd/operation-note.ts';
-import { needsAuthInData } from '../../crd/tenants.ts';
+import type { BootstrapStatus, EtcdCluster, RecoveryStatus } from '../../crd/schema/etcdcluster.ts';
+import { identityOf, isOwnRecovery } from '../../crd/helpers/operation-note.ts';
+import { needsAuthInData } from '../../crd/helpers/tenants.ts';
 import { quorum } from '../../etcd/quorum.ts';
 import { withJumpWarning } from '../../etcd/restore.ts';
-import { restrictionsOf, violationOfRestore } from '../../crd/destination-policy.ts';
+import { restrictionsOf, violationOfRestore } from '../../crd/helpers/destination-policy.ts';
 import type { ObservedOperation } from './observed.ts';
 import { refused, waiting, type OperationProgress } from './progress.ts';
 

@@ -1,10 +1,10 @@
 // The status of an operation, from an observation and its plan. By kstatus an operation is Ready when it is complete. Pure.
 import { dated, type Verdict } from '../../crd/conditions.ts';
-import type { EtcdOperationStatus, OperationResult } from '../../crd/etcdoperation.ts';
+import type { EtcdOperationStatus, OperationResult } from '../../crd/schema/etcdoperation.ts';
 import { truncated } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { unrestrictedWarning } from '../foreign-endpoint.ts';
+import { unrestrictedWarning } from '../shared/foreign-endpoint.ts';
 import type { ObservedOperation } from './observed.ts';
 import type { OperationPlan } from './plan.ts';
 import type { OperationProgress } from './progress.ts';

@@ -1,8 +1,8 @@
 // The progress of a Switch. The rule `switch` does the work, and notes each stage in `status.switch` of the cluster. Pure.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import { identityOf, isOwnSwitch, type OperationIdentity } from '../../crd/operation-note.ts';
-import type { SwitchStatus } from '../../crd/switch.ts';
-import { lateWrites, switchBeginsWithinMs } from '../../crd/switching.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import { identityOf, isOwnSwitch, type OperationIdentity } from '../../crd/helpers/operation-note.ts';
+import type { SwitchStatus } from '../../crd/schema/switch.ts';
+import { lateWrites, switchBeginsWithinMs } from '../../crd/helpers/switching.ts';
 import { isMadeSince, milliseconds } from '../../values/time.ts';
 import type { ObservedOperation } from './observed.ts';
 import { inProgress, refused, withPlan, type OperationProgress } from './progress.ts';

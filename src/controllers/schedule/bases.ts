@@ -1,12 +1,12 @@
 // Which snapshots the history of the cluster needs, whatever the retention says. Pure.
 // Danger avoided: stored writes lose the snapshot that a restore of them starts with.
-import { isReadableBy } from '../../agent/history/usable-bases.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import type { BackupStatus } from '../../crd/history.ts';
+import { isReadableBy } from '../../agent/protocol/usable-bases.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import type { BackupStatus } from '../../crd/schema/history.ts';
 import { durationMs } from '../../values/duration.ts';
 import { milliseconds } from '../../values/time.ts';
-import { baseEveryMs, isBase, isUsableBase, mostTransactions, takenAt } from '../bases.ts';
+import { baseEveryMs, isBase, isUsableBase, mostTransactions, takenAt } from '../shared/bases.ts';
 
 /** `all`: the EtcdSnapshots of the cluster, of any schedule or of none. */
 export function neededBases(cluster: EtcdCluster | undefined, all: readonly EtcdSnapshot[]): ReadonlySet<EtcdSnapshot> {

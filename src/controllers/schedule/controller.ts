@@ -1,6 +1,6 @@
 // The controller of EtcdSnapshotSchedules. It creates the snapshot that is due, and deletes old ones.
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { KubeError } from '../../errors.ts';
 import type { Told } from '../../kube/events.ts';
@@ -8,9 +8,9 @@ import type { Kube } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import type { Change } from '../../kube/watcher.ts';
 import { mergePatch } from '../../values/merge-patch.ts';
-import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
-import { isOfKind, portsOf, runPass, type SmallController } from '../passes.ts';
-import type { Writer } from '../status.ts';
+import { scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../runtime/loop.ts';
+import { isOfKind, portsOf, runPass, type SmallController } from '../runtime/passes.ts';
+import type { Writer } from '../runtime/status.ts';
 import { observeSchedule } from './observe.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { planSchedule, type SchedulePlan, type ScheduleStep } from './plan.ts';

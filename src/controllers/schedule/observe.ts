@@ -1,14 +1,14 @@
 // One observation of a schedule: all reads of a pass.
-import { briefSnapshot } from '../../crd/brief-snapshot.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { briefSnapshot } from '../../crd/helpers/brief-snapshot.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import { isNamespaceEnding, orAbsent } from '../../kube/absent.ts';
 import type { Name } from '../../kube/kube.ts';
 import type { KubeObject } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
-import type { PassSources } from '../passes.ts';
-import { restoredNow } from '../restored.ts';
+import type { PassSources } from '../runtime/passes.ts';
+import { restoredNow } from '../shared/restored.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { toDelete } from './snapshots.ts';
 

@@ -1,7 +1,7 @@
 // One observation of an EtcdSnapshotSchedule: everything that a decision can use.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 
 export interface ObservedSchedule {
   /** Milliseconds since the epoch: the only clock of a decision. */

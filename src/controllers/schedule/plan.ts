@@ -1,15 +1,15 @@
 // The plan for a schedule: what to create or delete now, and what the status says. Pure.
-import { messages, readAsUTC } from '../../crd/messages.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import { isStandby } from '../../crd/phases.ts';
+import { messages, readAsUTC } from '../../crd/schema/messages.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import { isStandby } from '../../crd/schema/phases.ts';
 import { isReason, reasons, type Reason } from '../../crd/reasons.ts';
-import { isSchedule, isTimeZone } from '../../crd/windows.ts';
+import { isSchedule, isTimeZone } from '../../crd/helpers/windows.ts';
 import type { KubeError } from '../../errors.ts';
 import { lastUntil, nextAfter } from '../../values/cron.ts';
 import { durationMs } from '../../values/duration.ts';
 import { isMadeSince, isZoneOfMachine, milliseconds } from '../../values/time.ts';
-import { restrictionsOf, violationOf } from '../../crd/destination-policy.ts';
+import { restrictionsOf, violationOf } from '../../crd/helpers/destination-policy.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { snapshotName } from './snapshot-of.ts';
 import { active, isRejected, lastEnded, newestGood, toCorrect, toDelete, troubleOf } from './snapshots.ts';

@@ -1,11 +1,11 @@
 // The status of a schedule, from an observation and its plan. Pure.
 import { dated, type Verdict } from '../../crd/conditions.ts';
-import type { EtcdSnapshotScheduleStatus } from '../../crd/etcdsnapshotschedule.ts';
+import type { EtcdSnapshotScheduleStatus } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { retrying } from '../../values/sentence.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { takenAt } from '../bases.ts';
-import { unrestrictedWarning } from '../foreign-endpoint.ts';
+import { takenAt } from '../shared/bases.ts';
+import { unrestrictedWarning } from '../shared/foreign-endpoint.ts';
 import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
 import { active, newestGood } from './snapshots.ts';

@@ -1,10 +1,10 @@
 // Which schedules rest. Until its next run, such a schedule needs no request: watches report a change of its cluster or of a snapshot.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
-import { isStandby } from '../../crd/phases.ts';
+import { isStandby } from '../../crd/schema/phases.ts';
 import type { Change } from '../../kube/watcher.ts';
-import { keyOf } from '../loop.ts';
+import { keyOf } from '../runtime/loop.ts';
 import type { ObservedSchedule } from './observed.ts';
 import type { SchedulePlan } from './plan.ts';
 

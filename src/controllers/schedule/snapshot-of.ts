@@ -1,6 +1,6 @@
 // The EtcdSnapshot that a schedule creates when a run is due. Pure.
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { labels } from '../../crd/labels.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';

@@ -1,11 +1,11 @@
 // Questions about the EtcdSnapshots of a schedule. Pure.
-import { isCorrupt } from '../../agent/wanted.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { isCorrupt } from '../../agent/protocol/wanted.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing, labels } from '../../crd/labels.ts';
-import { isNotedAsSought, isSought } from '../../crd/origin.ts';
+import { isNotedAsSought, isSought } from '../../crd/helpers/origin.ts';
 import { expired, type Taken } from '../../values/retention.ts';
 import { same } from '../../values/same.ts';
-import { takenAt } from '../bases.ts';
+import { takenAt } from '../shared/bases.ts';
 import { neededBases } from './bases.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { snapshotOf } from './snapshot-of.ts';

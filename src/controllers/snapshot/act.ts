@@ -1,13 +1,13 @@
 // The writes besides the status: our finalizer and note, the Pods of agents, and their settings.
-import { restrictionKey, settingsAt } from '../../crd/agent-settings.ts';
+import { restrictionKey, settingsAt } from '../../crd/helpers/agent-settings.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { annotations, snapshotFinalizer } from '../../crd/labels.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { orAbsent, unlessRefused } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { configMaps, pods } from '../../kube/objects.ts';
-import { createOneOf } from '../agent-create.ts';
-import { writeNote, type Writer } from '../status.ts';
+import { createOneOf } from '../agent-pod/create.ts';
+import { writeNote, type Writer } from '../runtime/status.ts';
 import { createIdentity, issueIdentity } from './identity.ts';
 import { hasSnapshot } from './others.ts';
 import type { SnapshotPlan, SnapshotStep } from './progress.ts';

@@ -1,9 +1,9 @@
 // Asks whether a restore waits for an EtcdSnapshot that came back. Thousands take hours to find their data, so this one goes first.
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
-import { isJustBack, isUnseen } from '../../crd/origin.ts';
-import { openRestore } from '../../crd/recovery.ts';
+import { isJustBack, isUnseen } from '../../crd/helpers/origin.ts';
+import { openRestore } from '../../crd/helpers/recovery.ts';
 import type { Kube } from '../../kube/kube.ts';
 import { hasSnapshot } from './others.ts';
 

@@ -1,13 +1,13 @@
 // The controller of EtcdSnapshots. It starts the agents that store, verify and delete the data.
-import { settingsAt } from '../../crd/agent-settings.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import { settingsAt } from '../../crd/helpers/agent-settings.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Told } from '../../kube/events.ts';
 import { pods } from '../../kube/objects.ts';
 import type { Change } from '../../kube/watcher.ts';
-import { keyOf, type Controller, type ControllerOptions } from '../loop.ts';
-import { startController, type SmallController } from '../passes.ts';
+import { keyOf, type Controller, type ControllerOptions } from '../runtime/loop.ts';
+import { startController, type SmallController } from '../runtime/passes.ts';
 import { actOnSnapshot } from './act.ts';
 import { keepsSettingsLater } from './assess/state.ts';
 import { agentAppName } from './desired/agent-pod.ts';

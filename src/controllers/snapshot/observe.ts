@@ -1,28 +1,28 @@
 // One observation of a snapshot: all reads of a pass. A snapshot that is over needs little besides its own Pods.
-import { settingsAt } from '../../crd/agent-settings.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import type { EtcdSnapshotSchedule } from '../../crd/etcdsnapshotschedule.ts';
+import { settingsAt } from '../../crd/helpers/agent-settings.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules, group } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
-import { isSought, isUnseen } from '../../crd/origin.ts';
+import { isSought, isUnseen } from '../../crd/helpers/origin.ts';
 import { KubeError } from '../../errors.ts';
 import { isNamespaceEnding, orAbsent, orUnknown } from '../../kube/absent.ts';
 import type { Kube, Name } from '../../kube/kube.ts';
 import { configMaps, definitions, namespaces, pods, type KubeObject, type Pod } from '../../kube/objects.ts';
 import { milliseconds } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { agentContainer } from '../../agent/task.ts';
-import type { PassSources } from '../passes.ts';
-import { agentSeen } from '../agent-seen.ts';
-import { programOf, type AgentSource } from '../agent-program.ts';
-import { containerAtWork } from '../agent-state.ts';
-import { membersOf } from '../healthy-members.ts';
+import { agentContainer } from '../../agent/protocol/task.ts';
+import type { PassSources } from '../runtime/passes.ts';
+import { agentSeen } from '../agent-pod/seen.ts';
+import { programOf, type AgentSource } from '../agent-pod/program.ts';
+import { containerAtWork } from '../agent-pod/state.ts';
+import { membersOf } from '../shared/healthy-members.ts';
 import { isAwaited } from './awaited.ts';
 import { agentAppName, agentSteps } from './desired/agent-pod.ts';
 import type { AgentSeen, Keeps, ObservedSnapshot } from './observed.ts';
 import { hasSnapshot } from './others.ts';
-import { restrictionsWithoutCluster } from '../restrictions.ts';
-import { restoredNow } from '../restored.ts';
+import { restrictionsWithoutCluster } from '../shared/restrictions.ts';
+import { restoredNow } from '../shared/restored.ts';
 import {
   deletesData,
   hasDeletionBegun,

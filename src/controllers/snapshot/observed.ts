@@ -1,11 +1,11 @@
 // One observation of an EtcdSnapshot: everything that a decision can use.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
-import type { Program } from '../agent-container.ts';
-import type { AgentSeen } from '../agent-seen.ts';
-import type { Restriction } from '../../crd/destination-policy.ts';
-import type { MemberSeen } from '../healthy-members.ts';
+import type { Program } from '../agent-pod/container.ts';
+import type { AgentSeen } from '../agent-pod/seen.ts';
+import type { Restriction } from '../../crd/helpers/destination-policy.ts';
+import type { MemberSeen } from '../shared/healthy-members.ts';
 
 export type { AgentSeen, MemberSeen };
 

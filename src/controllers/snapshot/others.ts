@@ -1,6 +1,6 @@
 // Asks whether a namespace has an EtcdSnapshot of some kind. Each of 10,000 deletions asks that, and a list for each would block the operator.
 // So the name of the last answer is tried first. It is read again, so the memory only saves requests.
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { Kube } from '../../kube/kube.ts';

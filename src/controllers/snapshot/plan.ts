@@ -1,6 +1,6 @@
 // The plan for a snapshot: taking it, finding it again, deleting its data, or clearing up. Pure.
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
-import { isNotedAsSought, missingNote } from '../../crd/origin.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import { isNotedAsSought, missingNote } from '../../crd/helpers/origin.ts';
 import { reasons } from '../../crd/reasons.ts';
 import { idleMs, remove, waiting } from './rules/attempt.ts';
 import { dataNews } from './rules/data-missing.ts';

@@ -1,9 +1,9 @@
 // What a plan for a snapshot consists of: its progress for the status, and the steps.
-import type { Manifest } from '../../agent/task.ts';
-import type { EtcdSnapshotStatus } from '../../crd/etcdsnapshot.ts';
+import type { Manifest } from '../../agent/protocol/task.ts';
+import type { EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
 import type { Reason } from '../../crd/reasons.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
-import type { PodVariants } from '../agent-pod.ts';
+import type { PodVariants } from '../agent-pod/pod.ts';
 import type { Certificate } from './identity.ts';
 
 export type Failure = NonNullable<EtcdSnapshotStatus['lastFailure']>;

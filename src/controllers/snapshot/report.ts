@@ -1,13 +1,13 @@
 // The status of a snapshot, from an observation and its plan. Pure.
-import { dataOf } from '../../agent/names.ts';
+import { dataOf } from '../../agent/protocol/names.ts';
 import { dated, type Verdict } from '../../crd/conditions.ts';
-import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/etcdsnapshot.ts';
-import { soughtReason } from '../../crd/origin.ts';
-import type { Condition } from '../../crd/status.ts';
+import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../crd/schema/etcdsnapshot.ts';
+import { soughtReason } from '../../crd/helpers/origin.ts';
+import type { Condition } from '../../crd/schema/status.ts';
 import { bytes } from '../../values/quantity.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { endpointWarning, endpointWarningIn, foreignEndpoint } from '../foreign-endpoint.ts';
+import { endpointWarning, endpointWarningIn, foreignEndpoint } from '../shared/foreign-endpoint.ts';
 import { chosenDestinations } from './assess/destinations.ts';
 import type { ObservedSnapshot } from './observed.ts';
 import type { DataNews, SnapshotPlan, SnapshotProgress, Stored } from './progress.ts';

@@ -1,6 +1,6 @@
 // The writes: one Secret for each step. Only here the controller has keys and passwords in its hands.
-import { clusterOfUser } from '../../crd/access.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
+import { clusterOfUser } from '../../crd/helpers/access.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { annotations } from '../../crd/labels.ts';
 import { KubeError } from '../../errors.ts';
@@ -10,7 +10,7 @@ import { earlierMs } from '../../pki/authority.ts';
 import { certificateFacts } from '../../pki/certificate.ts';
 import { issueLeaf } from '../../pki/issue.ts';
 import { encode } from '../../pki/secret-data.ts';
-import type { Writer } from '../status.ts';
+import type { Writer } from '../runtime/status.ts';
 import { issuerOf, passwordOf, type UserSources } from './offer.ts';
 import type { UserPlan, Write } from './plan.ts';
 import { secretLabels, secretNameOf, secretType } from './secret.ts';

@@ -1,16 +1,16 @@
 // Which EtcdUsers need a pass after a change. The status and the notes of a cluster change often, and mostly concern one user, or none.
 // Each replica keeps this for all namespaces, and anybody can create EtcdUsers. So it has hashes, and whole objects only within a budget.
-import { clusterOfUser, delegatedPrefixes } from '../../crd/access.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
-import { grantsName } from '../../crd/grants.ts';
+import { clusterOfUser, delegatedPrefixes } from '../../crd/helpers/access.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
+import { grantsName } from '../../crd/helpers/grants.ts';
 import { annotations } from '../../crd/labels.ts';
 import { CacheBudget, type Cache } from '../../kube/cache-budget.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
-import { namespaceIn } from '../../kube/share-table.ts';
+import { namespaceIn } from '../../kube/sharding/share-table.ts';
 import type { UserState } from '../../process/user-metrics.ts';
 import { hash } from '../../values/hash.ts';
-import { keyOf } from '../loop.ts';
+import { keyOf } from '../runtime/loop.ts';
 import { grantsIn } from './offer.ts';
 import { hindranceOf, outageOf } from './refusals.ts';
 

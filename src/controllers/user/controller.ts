@@ -1,7 +1,7 @@
 // The controller of EtcdUsers. It writes their Secret and their status, and never talks to etcd: a rule of the cluster makes the users.
-import { clusterOfUser } from '../../crd/access.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
-import { grantsName } from '../../crd/grants.ts';
+import { clusterOfUser } from '../../crd/helpers/access.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
+import { grantsName } from '../../crd/helpers/grants.ts';
 import { etcdClusters, etcdUsers } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import { configMaps, type KubeObject } from '../../kube/objects.ts';
@@ -9,8 +9,8 @@ import type { Change, Watched } from '../../kube/watcher.ts';
 import { hash } from '../../values/hash.ts';
 import { same } from '../../values/same.ts';
 import { milliseconds, togetherMs } from '../../values/time.ts';
-import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../loop.ts';
-import { isOfKind, portsOf, runPass, type PassPorts, type SmallController } from '../passes.ts';
+import { keyOf, scopesOf, startLoop, type Controller, type ControllerOptions, type Loop } from '../runtime/loop.ts';
+import { isOfKind, portsOf, runPass, type PassPorts, type SmallController } from '../runtime/passes.ts';
 import { actOnUser } from './act.ts';
 import { Concerned, isAtRest } from './concerned.ts';
 import { around, observeUser } from './observe.ts';

@@ -1,9 +1,9 @@
 // One observation of an EtcdUser. Its Secret is read by its name, and counts only as far as the cluster confirms it: a tenant can edit it.
-import { accessOf, clusterOfUser } from '../../crd/access.ts';
+import { accessOf, clusterOfUser } from '../../crd/helpers/access.ts';
 import { withDefaults } from '../../crd/defaults.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import { maxUserBytes } from '../../crd/accounts.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import { maxUserBytes } from '../../crd/helpers/accounts.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import { isRefusal, KubeError } from '../../errors.ts';

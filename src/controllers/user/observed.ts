@@ -1,9 +1,9 @@
 // One observation of an EtcdUser: everything that a decision can use. Keys and passwords are not in it.
-import type { Access } from '../../crd/access.ts';
-import type { mostAccounts } from '../../crd/accounts.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
-import type { Grant } from '../../crd/grants.ts';
+import type { Access } from '../../crd/helpers/access.ts';
+import type { mostAccounts } from '../../crd/helpers/accounts.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
+import type { Grant } from '../../crd/helpers/grants.ts';
 import type { ObjectMeta } from '../../kube/objects.ts';
 import type { CertificateFacts } from '../../pki/certificate.ts';
 

@@ -1,9 +1,9 @@
 // Reads what a cluster has for an EtcdUser: its notes, its CAs and its seed. All of it is in the namespace of the cluster, out of a tenant's reach.
-import { clusterOfUser, type Access } from '../../crd/access.ts';
-import { limitReached } from '../../crd/accounts.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
-import { grantsName, readGrants, seedKey, seedName, type Grant } from '../../crd/grants.ts';
+import { clusterOfUser, type Access } from '../../crd/helpers/access.ts';
+import { limitReached } from '../../crd/helpers/accounts.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
+import { grantsName, readGrants, seedKey, seedName, type Grant } from '../../crd/helpers/grants.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { seededPassword } from '../../etcd/seeded-password.ts';
@@ -13,8 +13,8 @@ import { certificateFacts, isFrom, type KeyPair } from '../../pki/certificate.ts
 import { decode, pairIn } from '../../pki/secret-data.ts';
 import { oncePerKey, oncePerObject } from '../../values/memo.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
-import { budgetsWithin, type Budgets } from '../budgets.ts';
-import type { PassSources } from '../passes.ts';
+import { budgetsWithin, type Budgets } from '../runtime/budgets.ts';
+import type { PassSources } from '../runtime/passes.ts';
 import type { Offer } from './observed.ts';
 import { sharedReads, type SharedReads } from './shared-reads.ts';
 

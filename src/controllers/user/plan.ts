@@ -1,8 +1,8 @@
 // What the operator does next about the Secret of an EtcdUser. The rule of the cluster makes the user in etcd, and its notes say when. Pure.
 // Danger avoided: a certificate of a cluster without authentication opens everything. So there is no Secret before etcd checks its users.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { specDefaults } from '../../crd/gen/defaults.ts';
-import type { Given, Turn } from '../../crd/grants.ts';
+import type { Given, Turn } from '../../crd/helpers/grants.ts';
 import { annotations } from '../../crd/labels.ts';
 import { renewalOf } from '../../pki/renewal.ts';
 import { durationMs } from '../../values/duration.ts';

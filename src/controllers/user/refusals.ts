@@ -1,11 +1,11 @@
 // Why an EtcdUser has no login that works, in words that lead to the field. Pure.
 // Danger avoided: a tenant learns which clusters other namespaces have. `NotDelegated` has only words from the EtcdUser itself.
-import { clusterOfUser, type Refusal } from '../../crd/access.ts';
-import { maxUserBytes, mostAccounts } from '../../crd/accounts.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import { clusterOfUser, type Refusal } from '../../crd/helpers/access.ts';
+import { maxUserBytes, mostAccounts } from '../../crd/helpers/accounts.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../crd/labels.ts';
-import { isStandby } from '../../crd/phases.ts';
+import { isStandby } from '../../crd/schema/phases.ts';
 import { reasons } from '../../crd/reasons.ts';
 import { listedShortly, quoted, withFullStop } from '../../values/sentence.ts';
 import { inMiB } from '../../values/size-of.ts';

@@ -1,8 +1,8 @@
 // The status of an EtcdUser, from an observation and its plan. Ready, Reconciling and Stalled follow kstatus. Pure.
 // The status names a login only when the Secret has it: from then on, the rule of the cluster counts the time of the former password.
 import { dated, type Verdict } from '../../crd/conditions.ts';
-import type { EtcdUserStatus } from '../../crd/etcduser.ts';
-import { overlapMs } from '../../crd/grants.ts';
+import type { EtcdUserStatus } from '../../crd/schema/etcduser.ts';
+import { overlapMs } from '../../crd/helpers/grants.ts';
 import { hash } from '../../values/hash.ts';
 import { milliseconds, rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';

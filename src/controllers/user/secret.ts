@@ -1,6 +1,6 @@
 // The Secret of an EtcdUser, with the names that servicebinding.io gives its entries. Pure.
-import { clusterOfUser, type Access } from '../../crd/access.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
+import { clusterOfUser, type Access } from '../../crd/helpers/access.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { labels } from '../../crd/labels.ts';
 import { clientPort } from '../../etcd/arguments.ts';
 

@@ -1,5 +1,5 @@
 // Starts a CheckPerformance, shows it while it runs, and ends with its result.
-import type { CheckStatus, Fault } from '../../crd/check.ts';
+import type { CheckStatus, Fault } from '../../crd/schema/check.ts';
 import { printableLines } from '../../values/printable.ts';
 import { table } from '../../values/table.ts';
 import { namedOrOnlyCluster, sayIfPaused, type Call, type Command } from '../command.ts';

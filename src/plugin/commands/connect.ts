@@ -1,6 +1,6 @@
 // How a person or an application connects: to an EtcdCluster, or as an EtcdUser.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { printableLines } from '../../values/printable.ts';
 import { listed, quoted } from '../../values/sentence.ts';
 import { clusterKind, userKind, type Call, type Command } from '../command.ts';

@@ -1,7 +1,7 @@
 // Creates an EtcdOperation, and tells its progress until it has ended.
 import { setTimeout as delay } from 'node:timers/promises';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdOperation, EtcdOperationStatus } from '../../crd/etcdoperation.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdOperation, EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
 import { apiVersion, etcdOperations, group } from '../../crd/kinds.ts';
 import { printableLines } from '../../values/printable.ts';
 import { inNamespaceOf, type Call } from '../command.ts';

@@ -1,5 +1,5 @@
 // Stops all members of a cluster, and starts them again with their data.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import {
   clusterKind,
   clusterOf,

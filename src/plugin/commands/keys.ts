@@ -1,8 +1,8 @@
 // Single keys in a history: when one has changed, and some of them back into the running cluster. Only agents can read the store, so each
 // question is an EtcdOperation, and the plugin waits for its answer.
 import { createInterface } from 'node:readline/promises';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { RestoreKeys } from '../../crd/keys.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { RestoreKeys } from '../../crd/schema/keys.ts';
 import { shellWord } from '../../values/shell-word.ts';
 import { commandFor, keyOf, namedOrOnlyCluster, sayIfPaused, type Call } from '../command.ts';
 import { whyNotCovered } from '../covered.ts';

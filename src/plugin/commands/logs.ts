@@ -5,7 +5,7 @@ import { hangingIndent, printableLines } from '../../values/printable.ts';
 import { clusterOf, inNamespaceOf, type Call, type Command } from '../command.ts';
 import { Complaint, KubectlFailed } from '../kubectl.ts';
 import { stateInWords } from '../recorder-log.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 
 export const logs: Command = {
   usage: 'NAME',

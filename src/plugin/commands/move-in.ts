@@ -1,7 +1,7 @@
 // From another etcd to a cluster of this operator: the manifest of the copy, and the switch to it.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { labels } from '../../crd/labels.ts';
-import { isObjectName } from '../../crd/patterns.ts';
+import { isObjectName } from '../../crd/schema/patterns.ts';
 import type { Secret, Service } from '../../kube/objects.ts';
 import { hangingIndent } from '../../values/printable.ts';
 import { clusterOf, commandFor, keyOf, type Command } from '../command.ts';

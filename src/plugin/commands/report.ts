@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { etcdOperations, etcdSnapshots, etcdSnapshotSchedules, group } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import { printableJSON, printableText } from '../../values/printable.ts';

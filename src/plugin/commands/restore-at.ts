@@ -1,8 +1,8 @@
 // What `restore --at` restores: the moment, and the history that has it.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../crd/kinds.ts';
-import type { Restore } from '../../crd/restore.ts';
+import type { Restore } from '../../crd/schema/restore.ts';
 import { clusterOf, keyOf, namedOrOnlyCluster, type Call } from '../command.ts';
 import { hasNoHistory, whyNotCovered } from '../covered.ts';
 import { Complaint, nameArgument } from '../kubectl.ts';

@@ -1,8 +1,8 @@
 // Brings back the data of a snapshot, or of a moment: in a new cluster, or in the cluster that was saved.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../crd/etcdsnapshot.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
-import type { Restore } from '../../crd/restore.ts';
+import type { Restore } from '../../crd/schema/restore.ts';
 import { clusterOf, commandFor, inNamespaceOf, type Call, type Command } from '../command.ts';
 import { Complaint, nameArgument } from '../kubectl.ts';
 import { sizeBefore } from './hibernate.ts';

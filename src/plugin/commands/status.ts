@@ -1,6 +1,6 @@
 // Whether clusters work, and what they need.
 import { setTimeout as pause } from 'node:timers/promises';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { clusterKind, clusterOf, type Call, type Command } from '../command.ts';
 import { Complaint, KubectlFailed } from '../kubectl.ts';
 import { operatorsSeen } from '../operator.ts';

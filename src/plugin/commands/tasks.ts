@@ -1,6 +1,6 @@
 // Tasks that run once: each command creates an object, and the operator does the work.
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdOperationSpec } from '../../crd/etcdoperation.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdOperationSpec } from '../../crd/schema/etcdoperation.ts';
 import { etcdOperations, etcdSnapshots, group } from '../../crd/kinds.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { clusterOf, inNamespaceOf, keyOf, sayIfPaused, type Call, type Command } from '../command.ts';

@@ -1,8 +1,8 @@
 // Who can do what. It shows as much as the reader is allowed to see, and names the rest.
-import { clusterOfUser } from '../../crd/access.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
-import { grantsKey, grantsName, type Grant, type Grants } from '../../crd/grants.ts';
+import { clusterOfUser } from '../../crd/helpers/access.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
+import { grantsKey, grantsName, type Grant, type Grants } from '../../crd/helpers/grants.ts';
 import type { ConfigMap } from '../../kube/objects.ts';
 import { accessScreen, ownUsersScreen, type SeenUsers } from '../access-screen.ts';
 import { clusterKind, clusterOf, inNamespaceOf, userKind, type Call, type Command } from '../command.ts';

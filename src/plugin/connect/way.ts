@@ -1,8 +1,8 @@
 // The way of one client into etcd: the address, and in which Secrets its login is. Pure. The plugin itself reads none of these Secrets.
-import { clusterOfUser } from '../../crd/access.ts';
-import type { EtcdCluster } from '../../crd/etcdcluster.ts';
-import type { EtcdUser } from '../../crd/etcduser.ts';
-import { isSecretKey, isSecretName } from '../../crd/patterns.ts';
+import { clusterOfUser } from '../../crd/helpers/access.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
+import { isSecretKey, isSecretName } from '../../crd/schema/patterns.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { listedShortly, quoted } from '../../values/sentence.ts';
 import { commandFor, keyOf } from '../command.ts';

@@ -1,6 +1,6 @@
 // TLS in both directions: how the feeder gets into the old members, and how the new members get the trust of the old clients.
 import { X509Certificate } from 'node:crypto';
-import { isObjectName, isSecretKey } from '../../crd/patterns.ts';
+import { isObjectName, isSecretKey } from '../../crd/schema/patterns.ts';
 import { listed } from '../../values/sentence.ts';
 import { heldBy, namespaceOf, noteIf, placeOfFile, textAt } from './installation.ts';
 import type { Finding, Held, Installation, Note, Place } from './installation.ts';

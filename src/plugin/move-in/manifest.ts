@@ -1,6 +1,6 @@
 // The EtcdCluster that takes the place of an installation, as a file with what the user must know. Pure.
 import { apiVersion, etcdClusters } from '../../crd/kinds.ts';
-import { sizes } from '../../crd/patterns.ts';
+import { sizes } from '../../crd/schema/patterns.ts';
 import { quoted } from '../../values/sentence.ts';
 import { Complaint } from '../kubectl.ts';
 import { wrapped } from '../words.ts';

@@ -1,5 +1,5 @@
 // Version, volumes and limits of the new cluster: what applications can do with the old one, they can do with the new one. Pure.
-import type { EtcdClusterSpec } from '../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { volumeForQuota } from '../../etcd/arguments.ts';
 import { minorOf, minors, unsupportedVersion } from '../../etcd/versions.ts';
 import { durationMs } from '../../values/duration.ts';

@@ -1,5 +1,5 @@
 // The steps from the first snapshot of the source to an ordinary cluster: how far the move is, and the next command. Pure.
-import type { EtcdCluster, EtcdClusterStatus } from '../../crd/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { table } from '../../values/table.ts';
 import { milliseconds } from '../../values/time.ts';
 import { clusterKind, commandFor } from '../command.ts';

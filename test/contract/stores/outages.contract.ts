@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { Patience } from '../../../src/stores/patience.ts';
 import type { Store } from '../../../src/stores/store.ts';
-import { always, numbered, times } from '../../support/faulty-proxy.ts';
-import type { Change, Fault, FaultyProxy, Matches } from '../../support/faulty-proxy.ts';
-import { bytesOf, digest, failed, megabytes, pieces, textOf } from '../../support/store-bodies.ts';
-import { openWith, shortPatience, type StoreGround } from '../../support/store-ground.ts';
+import { always, numbered, times } from '../../support/environments/faulty-proxy.ts';
+import type { Change, Fault, FaultyProxy, Matches } from '../../support/environments/faulty-proxy.ts';
+import { bytesOf, digest, failed, megabytes, pieces, textOf } from '../../support/builders/store-bodies.ts';
+import { openWith, shortPatience, type StoreGround } from '../../support/environments/store.ts';
 
 /** The destination leads through the proxy. */
 export interface FaultyGround extends StoreGround {

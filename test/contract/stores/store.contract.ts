@@ -10,8 +10,8 @@ import {
   megabytes,
   pieces,
   textOf,
-} from '../../support/store-bodies.ts';
-import { openWith, type StoreGround } from '../../support/store-ground.ts';
+} from '../../support/builders/store-bodies.ts';
+import { openWith, type StoreGround } from '../../support/environments/store.ts';
 
 export function storeContract(name: string, prepare: () => Promise<StoreGround>): void {
   describe(`store, ${name}`, () => {

@@ -1,7 +1,7 @@
 // A real kube-apiserver, with the flags and the files that a guide leads to.
 import { randomUUID } from 'node:crypto';
-import { startApiserverOver } from '../apiserver.ts';
-import { rawApi, type Answer, type RawApi } from '../raw-api.ts';
+import { startApiserverOver } from '../environments/apiserver.ts';
+import { rawApi, type Answer, type RawApi } from '../environments/raw-api.ts';
 import { mount, type Application, type Files, type Site } from './site.ts';
 
 export interface Container {

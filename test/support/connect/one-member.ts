@@ -6,8 +6,8 @@ import type { KeyPair } from '../../../src/pki/certificate.ts';
 import { issueAuthority, issueLeaf, issueRevocationList } from '../../../src/pki/issue.ts';
 import { bundleIn, encode, issuerFirst } from '../../../src/pki/secret-data.ts';
 import { until } from '../e2e/wait.ts';
-import type { Place } from '../etcd-ground.ts';
-import { lifetime, SecuredMembers } from '../secured-members.ts';
+import type { Place } from '../environments/etcd.ts';
+import { lifetime, SecuredMembers } from '../environments/secured-members.ts';
 import { clusterOf, objectOf, secretOf, type UserSample } from './page.ts';
 import { etcdctl, type Files, type Site } from './site.ts';
 

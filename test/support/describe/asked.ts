@@ -1,9 +1,9 @@
 // Wishes of users: another size, a pause, hibernation, a deletion, and some that are impossible.
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { admissionPolicies, admissionPolicyBindings, claims, pods, services } from '../../../src/kube/objects.ts';
-import { apply, remove, turn, whenDeleted } from '../lifecycle.ts';
-import { at } from '../loop.ts';
-import { ask } from '../operations.ts';
+import { apply, remove, turn, whenDeleted } from '../loop/lifecycle.ts';
+import { at } from '../loop/loop.ts';
+import { ask } from '../loop/operations.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';
 

@@ -1,6 +1,6 @@
 // The output of `kubectl describe` for a cluster: fields in alphabetical order. Names and IDs are the same in every run. Without most times,
 // without fields that never change after a failure, and with only the newest entries of the history.
-import type { EtcdCluster } from '../../../src/crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { maxNote, shortened, type Told } from '../../../src/kube/events.ts';
 import { milliseconds } from '../../../src/values/time.ts';
 

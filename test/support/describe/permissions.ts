@@ -1,4 +1,4 @@
-// Missing permissions. test/unit/cluster/permissions.test.ts tests each verb.
+// Missing permissions. test/unit/controllers/cluster/permissions.test.ts tests each verb.
 import { pods } from '../../../src/kube/objects.ts';
 import type { Situation } from './situation.ts';
 

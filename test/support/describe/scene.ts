@@ -1,11 +1,11 @@
 // A cluster with fakes around it, and an operator. At every look the status is compared with the real state.
 import { natureOf } from '../../../src/crd/reasons.ts';
-import type { EtcdClusterStatus, MemberStatus } from '../../../src/crd/etcdcluster.ts';
+import type { EtcdClusterStatus, MemberStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import { claims, pods, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
-import type { SpecChanges } from '../../unit/desired/example.ts';
-import { apply, edit } from '../lifecycle.ts';
-import { untilTrue } from '../loop-end.ts';
-import { at, Ground, inOrder, Operator } from '../loop.ts';
+import type { SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { apply, edit } from '../loop/lifecycle.ts';
+import { untilTrue } from '../loop/loop-end.ts';
+import { at, Ground, inOrder, Operator } from '../loop/loop.ts';
 import type { Told } from '../../../src/kube/events.ts';
 import { expectTrue, truthOf } from './truth.ts';
 

@@ -1,5 +1,5 @@
 // Something that happens to a cluster.
-import type { SpecChanges } from '../../unit/desired/example.ts';
+import type { SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
 import type { Scene } from './scene.ts';
 
 export interface Situation {

@@ -1,11 +1,11 @@
 // The real state of a cluster, from the fakes, and whether its status is true.
 import { natureOf } from '../../../src/crd/reasons.ts';
 import { expect } from '@jest/globals';
-import type { EtcdCluster, EtcdClusterStatus } from '../../../src/crd/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import { quorum } from '../../../src/etcd/quorum.ts';
 import { inQuorumGate } from '../../../src/crd/labels.ts';
 import { condition, pods } from '../../../src/kube/objects.ts';
-import type { Ground } from '../loop.ts';
+import type { Ground } from '../loop/loop.ts';
 
 export interface Truth {
   /** A majority of the voters is connected, also if the operator cannot see that. */

@@ -1,7 +1,7 @@
 // Problems with volumes, images and nodes.
 import { claims, pods, storageClasses, volumes } from '../../../src/kube/objects.ts';
-import type { Manner } from '../fake-driver.ts';
-import type { Hindrance } from '../fake-kubelet.ts';
+import type { Manner } from '../fakes/driver.ts';
+import type { Hindrance } from '../fakes/kubelet.ts';
 import { noNode } from './down.ts';
 import type { Scene } from './scene.ts';
 import type { Situation } from './situation.ts';

@@ -1,6 +1,6 @@
 // EtcdClusters in a scenario: made, changed, and waited for until they say what is expected of them.
-import type { Condition, EtcdCluster, EtcdClusterSpec } from '../../../src/crd/etcdcluster.ts';
-import type { Restore } from '../../../src/crd/restore.ts';
+import type { Condition, EtcdCluster, EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
+import type { Restore } from '../../../src/crd/schema/restore.ts';
 import type { Stored } from './api.ts';
 import { etcdClusters } from './kinds.ts';
 import type { Trial } from './scenario.ts';

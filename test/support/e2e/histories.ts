@@ -1,7 +1,7 @@
 // A cluster `etcd` with TLS, users and a history: what people do to it, what is read for a comparison, and how all of it is lost.
-import type { HistoryLine, HistoryState } from '../../../src/agent/history/record-task.ts';
-import type { BackupStatus } from '../../../src/crd/history.ts';
-import type { Restore } from '../../../src/crd/restore.ts';
+import type { HistoryLine, HistoryState } from '../../../src/agent/protocol/record-task.ts';
+import type { BackupStatus } from '../../../src/crd/schema/history.ts';
+import type { Restore } from '../../../src/crd/schema/restore.ts';
 import { conditionOf, getCluster, untilCluster, type Wish } from './etcdcluster.ts';
 import { etcdctl } from './etcdctl.ts';
 import { promise } from './failures.ts';

@@ -1,5 +1,5 @@
 // A cluster of three that has lost two volumes for good, and the operation that continues with the third one.
-import type { QuorumLossStatus } from '../../../src/crd/etcdcluster.ts';
+import type { QuorumLossStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import { applyCluster, planned, untilCluster, type Wish } from './etcdcluster.ts';
 import { promise } from './failures.ts';
 import { etcdOperations } from './kinds.ts';

@@ -1,6 +1,6 @@
 // A server with the API of S3, in a Pod of its own.
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
-import type { Destination } from '../../../src/crd/destination.ts';
+import type { Destination } from '../../../src/crd/schema/destination.ts';
 import { ensureImage, imageReference } from '../../../tools/build/images.ts';
 import { pods } from './kinds.ts';
 import type { Trial } from './scenario.ts';

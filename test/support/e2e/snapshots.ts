@@ -1,5 +1,5 @@
 // EtcdSnapshots in a scenario: taken, waited for, and brought back.
-import type { EtcdSnapshot } from '../../../src/crd/etcdsnapshot.ts';
+import type { EtcdSnapshot } from '../../../src/crd/schema/etcdsnapshot.ts';
 import type { Stored } from './api.ts';
 import { etcdctl } from './etcdctl.ts';
 import { promise } from './failures.ts';

@@ -1,7 +1,7 @@
 // Installations of etcd in the shapes that charts and other operators give them. Written here, with the names and paths that they use.
 import type { Service } from '../../../src/kube/objects.ts';
 import type { Container, Held, Installation, StatefulSet } from '../../../src/plugin/move-in/installation.ts';
-import { isCA, make, named, onlyForClients } from '../any-certificate.ts';
+import { isCA, make, named, onlyForClients } from '../builders/any-certificate.ts';
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 

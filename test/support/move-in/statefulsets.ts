@@ -2,7 +2,7 @@
 import type { Kind } from '../../../src/kube/objects.ts';
 import type { Container, StatefulSet } from '../../../src/plugin/move-in/installation.ts';
 import { ensureImage, imageReference } from '../../../tools/build/images.ts';
-import { curve, isCA, make, named, onlyForClients, type Made } from '../any-certificate.ts';
+import { curve, isCA, make, named, onlyForClients, type Made } from '../builders/any-certificate.ts';
 import { budgets, pods, services } from '../e2e/kinds.ts';
 import { createSecret } from '../e2e/s3.ts';
 import type { Trial } from '../e2e/scenario.ts';

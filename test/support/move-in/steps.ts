@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
-import type { EtcdCluster } from '../../../src/crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
 import { conditionOf, getCluster, settled } from '../e2e/etcdcluster.ts';
 import { DeadlineMissed, promise } from '../e2e/failures.ts';

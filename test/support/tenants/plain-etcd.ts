@@ -7,7 +7,7 @@ import type { Minor } from '../../../src/etcd/versions.ts';
 import { issueAuthority, issueLeaf } from '../../../src/pki/issue.ts';
 import { binaries } from '../../../tools/build/binaries.ts';
 import { until } from '../e2e/wait.ts';
-import { freePorts } from '../local-etcd.ts';
+import { freePorts } from '../environments/local-etcd.ts';
 import { answerOf, start, type Etcdctl } from './answer.ts';
 
 export type Transport = 'http' | 'https' | 'https with certificates';

@@ -7,7 +7,7 @@ import { expect } from '@jest/globals';
 import { apiVersion } from '../../../src/crd/kinds.ts';
 import { binaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';
-import { startCrdGround, type CrdGround } from '../crd-ground.ts';
+import { startCrdGround, type CrdGround } from '../environments/crd.ts';
 
 export interface PluginGround extends Pick<CrdGround, 'api' | 'stop'> {
   /** With kubectl. */

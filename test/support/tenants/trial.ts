@@ -2,7 +2,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { EtcdUser } from '../../../src/crd/etcduser.ts';
+import type { EtcdUser } from '../../../src/crd/schema/etcduser.ts';
 import { etcdUsers } from '../../../src/crd/kinds.ts';
 import { binaries } from '../../../tools/build/binaries.ts';
 import { checkout } from '../../../tools/build/catalog.mjs';

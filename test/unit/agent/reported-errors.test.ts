@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, expect, test } from '@jest/globals';
-import { decrypt } from '../../../src/agent/decryption.ts';
-import { onceStarted } from '../../../src/agent/once-started.ts';
+import { decrypt } from '../../../src/agent/formats/decryption.ts';
+import { onceStarted } from '../../../src/agent/restore/once-started.ts';
 import { addressesOf } from '../../../src/agent/standby/address.ts';
-import { feederFolders, sourcePasswordFile } from '../../../src/agent/standby/feed-task.ts';
+import { feederFolders, sourcePasswordFile } from '../../../src/agent/protocol/feed-task.ts';
 import { sourceIdentity, sourceLogins } from '../../../src/agent/standby/source-secrets.ts';
 
 const root = await mkdtemp(join(tmpdir(), 'reported-errors-'));

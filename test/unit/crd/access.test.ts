@@ -1,9 +1,9 @@
 // What an EtcdUser is allowed to get. The property tests compare with each key of a small alphabet, by bytes.
 import assert from 'node:assert';
 import { describe, expect, test } from '@jest/globals';
-import { accessOf, rangeOf, type Permission } from '../../../src/crd/access.ts';
-import type { EtcdCluster } from '../../../src/crd/etcdcluster.ts';
-import type { EtcdUser, EtcdUserSpec } from '../../../src/crd/etcduser.ts';
+import { accessOf, rangeOf, type Permission } from '../../../src/crd/helpers/access.ts';
+import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
+import type { EtcdUser, EtcdUserSpec } from '../../../src/crd/schema/etcduser.ts';
 import { rangeOfPrefix, type KeyRange } from '../../../src/etcd/auth.ts';
 import { isWithin } from '../../../src/etcd/ranges.ts';
 import { drawing } from '../../support/share.ts';

@@ -2,11 +2,11 @@
 import { posix } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
-import { violationOf, violationOfRestore, type Request } from '../../../src/crd/destination-policy.ts';
-import { endpointWarning } from '../../../src/controllers/foreign-endpoint.ts';
-import type { Destination } from '../../../src/crd/destination.ts';
-import type { Restore } from '../../../src/crd/restore.ts';
-import { exampleSpec } from '../desired/example.ts';
+import { violationOf, violationOfRestore, type Request } from '../../../src/crd/helpers/destination-policy.ts';
+import { endpointWarning } from '../../../src/controllers/shared/foreign-endpoint.ts';
+import type { Destination } from '../../../src/crd/schema/destination.ts';
+import type { Restore } from '../../../src/crd/schema/restore.ts';
+import { exampleSpec } from '../controllers/cluster/desired/example.ts';
 
 const s3 = (more: Partial<NonNullable<Destination['s3']>> = {}, prefix = 'team'): Destination => ({
   type: 'S3',

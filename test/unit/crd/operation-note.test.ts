@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { isOwnRecovery } from '../../../src/crd/operation-note.ts';
+import { isOwnRecovery } from '../../../src/crd/helpers/operation-note.ts';
 
 const time = '2026-01-01T00:00:00Z';
 const at = Date.parse(time);

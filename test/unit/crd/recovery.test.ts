@@ -1,7 +1,7 @@
 // How long a member is waited for, as the spec says it.
 import { describe, expect, test } from '@jest/globals';
-import { replaceAfterMs } from '../../../src/crd/recovery.ts';
-import { exampleSpec } from '../desired/example.ts';
+import { replaceAfterMs } from '../../../src/crd/helpers/recovery.ts';
+import { exampleSpec } from '../controllers/cluster/desired/example.ts';
 
 const read = (replaceAfter: string) => replaceAfterMs(exampleSpec({ recovery: { replaceAfter } }));
 

@@ -2,7 +2,7 @@
 // The test data never changes: its lines are what `outlineOf` returns for manifests/crd of each release.
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { unlessStored } from '../../../src/crd/schema.ts';
+import { unlessStored } from '../../../src/crd/schema/schema.ts';
 import { breaks, outlineOf, type Keywords, type Part } from '../../support/crd-outline.ts';
 import { releasedLines, releasedPath, releases } from '../../support/released.ts';
 

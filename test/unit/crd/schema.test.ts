@@ -1,6 +1,6 @@
 // What every schema of ours has to be: documented, bounded, and structural.
 import { describe, expect, test } from '@jest/globals';
-import { messages } from '../../../src/crd/messages.ts';
+import { messages } from '../../../src/crd/schema/messages.ts';
 import {
   etcdClusterCrd,
   etcdOperationCrd,

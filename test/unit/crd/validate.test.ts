@@ -1,9 +1,15 @@
 // What the operator finds in a spec that the API server has accepted.
 import { describe, expect, test } from '@jest/globals';
-import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from '../../../src/crd/messages.ts';
+import { limitBelowRequest, messages, noQuantity, noResource, tooOld } from '../../../src/crd/schema/messages.ts';
 import { problems, type Latched } from '../../../src/crd/validate.ts';
 import { minors } from '../../../src/etcd/versions.ts';
-import { accepted, defaulted, numbers, onlyRefusedByOperator, type Written } from '../../support/cluster-specs.ts';
+import {
+  accepted,
+  defaulted,
+  numbers,
+  onlyRefusedByOperator,
+  type Written,
+} from '../../support/builders/cluster-specs.ts';
 
 const told = (says: readonly string[]) => says.map((sentence) => `${sentence}.`);
 

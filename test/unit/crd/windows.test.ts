@@ -1,6 +1,6 @@
 // When a window is open, by whose clocks, and until when the next is waited for.
 import { describe, expect, test } from '@jest/globals';
-import { closedAt } from '../../../src/crd/windows.ts';
+import { closedAt } from '../../../src/crd/helpers/windows.ts';
 
 type Window = Parameters<typeof closedAt>[0][number];
 

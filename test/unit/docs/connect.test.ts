@@ -1,4 +1,4 @@
-// The form of docs/connect.md. test/contract/connect.test.ts runs its guides.
+// The form of docs/connect.md. test/contract/etcd/connect.test.ts runs its guides.
 import { expect, test } from '@jest/globals';
 import { karmadaContainer } from '../../support/connect/containers.ts';
 import { guides } from '../../support/connect/guides.ts';

@@ -20,7 +20,8 @@ const messagesIn = (source: string): readonly string[] =>
     .filter((text) => /[a-z]{2,} [a-z]{2,}/.test(text));
 
 test('the messages of controllers and agents have at most 200 characters, and no house words', () => {
-  const files = globSync(['src/{controllers,agent}/**/*.ts', 'src/crd/messages.ts']);
+  const files = globSync(['src/{controllers,agent}/**/*.ts', 'src/crd/schema/messages.ts']);
+  expect(files).toContain('src/crd/schema/messages.ts');
   const messages = files.flatMap((file) => messagesIn(readFileSync(file, 'utf8')));
   expect(messages.length).toBeGreaterThan(500);
   expect(messages.flatMap(faultsIn)).toEqual([]);

@@ -1,9 +1,9 @@
-// Continuous backups of format 1 still open, with a task as bc0428a2 wrote it. test/contract/history-earlier.test.ts restores them.
+// Continuous backups of format 1 still open, with a task as bc0428a2 wrote it. test/contract/history/history-earlier.test.ts restores them.
 import { expect, test } from '@jest/globals';
 import { listChanges } from '../../../src/agent/keys/list-changes.ts';
 import { tasks } from '../../fixtures/bc0428a2/agents.ts';
 import { releasedHistory, type HistoryName } from '../../support/released-histories.ts';
-import { task as stored } from '../../support/snapshot-task.ts';
+import { task as stored } from '../../support/builders/snapshot-task.ts';
 
 async function changesIn(name: HistoryName) {
   const { store, identities, clusterID, newest } = await releasedHistory(name);

@@ -10,7 +10,7 @@ import {
   snapshotFinalizer,
   switchFinalizer,
 } from '../../../src/crd/labels.ts';
-import { phases } from '../../../src/crd/phases.ts';
+import { phases } from '../../../src/crd/schema/phases.ts';
 import { reasons } from '../../../src/crd/reasons.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { alerts } from '../../../tools/monitoring/alerts.ts';

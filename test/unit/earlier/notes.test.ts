@@ -2,13 +2,13 @@
 import { expect, test } from '@jest/globals';
 import { Memory } from '../../../src/controllers/cluster/memory.ts';
 import { latchAnnotations, latchOf } from '../../../src/controllers/cluster/observed/latch.ts';
-import { historyNoteIn } from '../../../src/crd/history-note.ts';
+import { historyNoteIn } from '../../../src/crd/helpers/history-note.ts';
 import { annotations } from '../../../src/crd/labels.ts';
 import type { Lease } from '../../../src/kube/objects.ts';
-import { ownerOf, signsIn } from '../../../src/kube/share-table.ts';
+import { ownerOf, signsIn } from '../../../src/kube/sharding/share-table.ts';
 import { rfc3339 } from '../../../src/values/time.ts';
 import { recorderLines } from '../../fixtures/bc0428a2/agents.ts';
-import { turnedOn } from '../../support/history-ground.ts';
+import { turnedOn } from '../../support/loop/history.ts';
 import { releasedLines, releasedText } from '../../support/released.ts';
 
 test('each latch on a PVC is read', () => {

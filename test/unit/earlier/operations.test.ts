@@ -2,12 +2,12 @@
 import { expect, test } from '@jest/globals';
 import { labels } from '../../../src/crd/labels.ts';
 import { services } from '../../../src/kube/objects.ts';
-import { statusIn } from '../../support/copies.ts';
-import { inSnapshot } from '../../support/fake-restore.ts';
-import { expectWhole, untilSettled, untilTrue } from '../../support/loop-end.ts';
-import { at, Operator, type Ground } from '../../support/loop.ts';
-import { both, operationOf, Operations } from '../../support/operations.ts';
-import { old } from '../../support/ready-copy.ts';
+import { statusIn } from '../../support/loop/copies.ts';
+import { inSnapshot } from '../../support/fakes/restore.ts';
+import { expectWhole, untilSettled, untilTrue } from '../../support/loop/loop-end.ts';
+import { at, Operator, type Ground } from '../../support/loop/loop.ts';
+import { both, operationOf, Operations } from '../../support/loop/operations.ts';
+import { old } from '../../support/loop/ready-copy.ts';
 import { interruptedOperations } from '../../support/released-operations.ts';
 import { shareOf } from '../../support/share.ts';
 

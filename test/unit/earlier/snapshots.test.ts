@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { fetchSnapshot } from '../../../src/agent/fetch-snapshot.ts';
-import type { FetchTask } from '../../../src/agent/task.ts';
+import type { FetchTask } from '../../../src/agent/protocol/task.ts';
 import { restorePaths } from '../../../src/etcd/restore.ts';
 import { minors } from '../../../src/etcd/versions.ts';
 import { openStore } from '../../../src/stores/open.ts';

@@ -3,10 +3,10 @@ import { expect, test } from '@jest/globals';
 import { dumpOf } from '../../../src/explain/dump.ts';
 import { explainEdit } from '../../../src/explain/edit.ts';
 import { explain } from '../../../src/explain/explain.ts';
-import { followingCopy, memberPods, passes } from '../../support/copies.ts';
-import { edit } from '../../support/lifecycle.ts';
-import type { Ground, Operator } from '../../support/loop.ts';
-import { feederSays, readyCopy } from '../../support/switching.ts';
+import { followingCopy, memberPods, passes } from '../../support/loop/copies.ts';
+import { edit } from '../../support/loop/lifecycle.ts';
+import type { Ground, Operator } from '../../support/loop/loop.ts';
+import { feederSays, readyCopy } from '../../support/builders/switching.ts';
 
 test('members that follow are healthy, and the feeder says what it sees', () => {
   const text = explain(dumpOf(readyCopy()));

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { debugPages } from '../../../src/debug-pages.ts';
 import { dumpOf, readDump } from '../../../src/explain/dump.ts';
 import { explain } from '../../../src/explain/explain.ts';
-import { observed } from '../../support/observed.ts';
+import { observed } from '../../support/builders/observed.ts';
 
 const clusters = {
   observed: (key: string) => (key === 'prod/shop' ? observed() : undefined),

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { dumpOf, readDump } from '../../../src/explain/dump.ts';
 import { operatorVersion } from '../../../src/version.ts';
-import { observed } from '../../support/observed.ts';
+import { observed } from '../../support/builders/observed.ts';
 
 const dump = dumpOf(observed());
 const changed = (changes: object): string => JSON.stringify({ ...dump, observed: { ...dump.observed, ...changes } });

@@ -4,11 +4,11 @@ import { dumpOf } from '../../../src/explain/dump.ts';
 import { explainEdit, withEdit } from '../../../src/explain/edit.ts';
 import { forecast, type Forecast } from '../../../src/explain/forecast.ts';
 import { pods, storageClasses } from '../../../src/kube/objects.ts';
-import { Certificates, tlsSpec, withCertificates } from '../../support/certificates.ts';
+import { Certificates, tlsSpec, withCertificates } from '../../support/loop/certificates.ts';
 import { Scene } from '../../support/describe/scene.ts';
-import { all, edit } from '../../support/lifecycle.ts';
-import { untilSettled } from '../../support/loop-end.ts';
-import type { SpecChanges } from '../desired/example.ts';
+import { all, edit } from '../../support/loop/lifecycle.ts';
+import { untilSettled } from '../../support/loop/loop-end.ts';
+import type { SpecChanges } from '../controllers/cluster/desired/example.ts';
 
 /** A settled cluster, the last observation of the operator, and the object after the edit. */
 async function edited(spec: SpecChanges, changes: object) {

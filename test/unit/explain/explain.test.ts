@@ -28,7 +28,7 @@ import {
   withoutQuorum,
   withSpec,
   type Modifier,
-} from '../../support/observed.ts';
+} from '../../support/builders/observed.ts';
 
 const explained = (o: Observed): string => explain(dumpOf(o));
 

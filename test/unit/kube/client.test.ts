@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { KubeClient } from '../../../src/kube/client.ts';
 import type { WatchEvent } from '../../../src/kube/kube.ts';
 import { configMaps, nodes, pods, type ConfigMap } from '../../../src/kube/objects.ts';
-import { connect, reply } from '../../support/scripted-api.ts';
+import { connect, reply } from '../../support/environments/scripted-api.ts';
 
 const at = { namespace: 'n', name: 'x' };
 const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...at, resourceVersion: '5' } };

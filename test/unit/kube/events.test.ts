@@ -3,8 +3,8 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { KubeError, Throttled } from '../../../src/errors.ts';
 import { createEventRecorder, type EventRecorder } from '../../../src/kube/events.ts';
 import { events } from '../../../src/kube/objects.ts';
-import { FakeClock } from '../../support/fake-clock.ts';
-import { FakeKube } from '../../support/fake-kube.ts';
+import { FakeClock } from '../../support/fakes/clock.ts';
+import { FakeKube } from '../../support/fakes/kube.ts';
 
 const cluster = {
   apiVersion: 'etcdoperator.dev/v1alpha1',

@@ -2,10 +2,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { claims, configMaps, pods } from '../../../src/kube/objects.ts';
-import { kubeContract } from '../../contract/kube.contract.ts';
-import { namespace, podNamed, widgets } from '../../contract/kube/ground.ts';
-import { settle } from '../../support/fake-clock.ts';
-import { FakeKube } from '../../support/fake-kube.ts';
+import { kubeContract } from '../../contract/kube/kube.contract.ts';
+import { namespace, podNamed, widgets } from '../../contract/kube/client/environment.ts';
+import { settle } from '../../support/fakes/clock.ts';
+import { FakeKube } from '../../support/fakes/kube.ts';
 
 const at = (name: string) => ({ namespace, name });
 

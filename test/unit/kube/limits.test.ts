@@ -2,14 +2,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { CacheBudget } from '../../../src/kube/cache-budget.ts';
 import type { ListOptions } from '../../../src/kube/kube.ts';
-import { Lanes } from '../../../src/kube/lanes.ts';
+import { Lanes } from '../../../src/kube/queue/lanes.ts';
 import { limitsWithin } from '../../../src/kube/limits.ts';
 import { ListReader } from '../../../src/kube/list-reader.ts';
 import { configMaps, type ConfigMap } from '../../../src/kube/objects.ts';
 import { PassBudget } from '../../../src/kube/pass-budget.ts';
 import { WatchedSizes } from '../../../src/kube/watched-sizes.ts';
 import { MiB } from '../../../src/values/size-of.ts';
-import { FakeClock, settle } from '../../support/fake-clock.ts';
+import { FakeClock, settle } from '../../support/fakes/clock.ts';
 
 describe('a list', () => {
   const limits = { ...limitsWithin(256 * MiB), listReceivedBytes: 8 * MiB, coreListKeptBytes: 2 * MiB };

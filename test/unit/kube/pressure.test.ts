@@ -1,7 +1,7 @@
 // How many workers a queue uses, by the answers of the API server.
 import { expect, test } from '@jest/globals';
 import { Pressure, retryAfterMs } from '../../../src/kube/pressure.ts';
-import { FakeClock } from '../../support/fake-clock.ts';
+import { FakeClock } from '../../support/fakes/clock.ts';
 
 function start() {
   const clock = new FakeClock();

@@ -1,8 +1,8 @@
-// A refusal of an API server that starts is no missing permission. test/contract/apiserver-restart.test.ts has the real answers.
+// A refusal of an API server that starts is no missing permission. test/contract/kube/apiserver-restart.test.ts has the real answers.
 import { expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { StartingServer, type Answer } from '../../../src/kube/starting.ts';
-import { FakeClock } from '../../support/fake-clock.ts';
+import { FakeClock } from '../../support/fakes/clock.ts';
 
 const refused = new KubeError('Forbidden', 'watch Node: nodes is forbidden');
 const good: Answer = { status: 200, text: 'ok' };

@@ -3,8 +3,8 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { Watcher } from '../../../src/kube/watcher.ts';
 import { configMaps, pods } from '../../../src/kube/objects.ts';
-import { FakeClock, settle } from '../../support/fake-clock.ts';
-import { FakeKube } from '../../support/fake-kube.ts';
+import { FakeClock, settle } from '../../support/fakes/clock.ts';
+import { FakeKube } from '../../support/fakes/kube.ts';
 
 const namespace = 'n';
 let stop = new AbortController();

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { issueAuthority, issueRevocationList } from '../../../src/pki/issue.ts';
 import { readRevocationLists } from '../../../src/pki/revocation.ts';
-import { pemOfList, serialsIn } from '../../support/revocation-lists.ts';
+import { pemOfList, serialsIn } from '../../support/builders/revocation-lists.ts';
 
 const authority = await issueAuthority('CA', { startsAt: 0, endsAt: 1_000_000 });
 

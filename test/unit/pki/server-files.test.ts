@@ -5,9 +5,9 @@ import { rootCertificates } from 'node:tls';
 import { elementsIn, identifierOf } from '../../../src/pki/der.ts';
 import { pemAsGiven } from '../../../src/pki/files.ts';
 import { readReadable, readServerFiles, type ServerFiles } from '../../../src/pki/server-files.ts';
-import { der, identifier } from '../../support/any-certificate.ts';
-import { between, root, server, service } from '../../support/company.ts';
-import { accepted, files, refused } from '../../support/given-files.ts';
+import { der, identifier } from '../../support/builders/any-certificate.ts';
+import { between, root, server, service } from '../../support/builders/company.ts';
+import { accepted, files, refused } from '../../support/builders/given-files.ts';
 
 const read = (given: ServerFiles<Buffer>, known = '') =>
   readServerFiles(given, { now: Date.now(), names: [service], known });

@@ -1,12 +1,12 @@
 // `check`: what it creates, what it shows, and its exit code.
 import { expect, test } from '@jest/globals';
 import { numbersOf, summaryOf } from '../../../src/controllers/operation/check-verdict.ts';
-import type { CheckStatus } from '../../../src/crd/check.ts';
+import type { CheckStatus } from '../../../src/crd/schema/check.ts';
 import type { Call } from '../../../src/plugin/command.ts';
 import { check } from '../../../src/plugin/commands/check.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
-import { good } from '../../support/checks.ts';
-import { defaulted } from '../../support/cluster-specs.ts';
+import { good } from '../../support/builders/checks.ts';
+import { defaulted } from '../../support/builders/cluster-specs.ts';
 
 /** A namespace with one cluster. The operation has these statuses, one after another. */
 class Namespace extends Kubectl {

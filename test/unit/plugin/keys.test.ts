@@ -1,12 +1,12 @@
 // `restore --prefix` and `history --key`: what they ask of the operator, and their screens.
 import { describe, expect, test } from '@jest/globals';
-import type { EtcdOperationSpec } from '../../../src/crd/etcdoperation.ts';
-import type { Changes } from '../../../src/crd/keys.ts';
+import type { EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
+import type { Changes } from '../../../src/crd/schema/keys.ts';
 import { history } from '../../../src/plugin/commands/history.ts';
 import { restore } from '../../../src/plugin/commands/restore.ts';
 import { changesScreen, outcomeScreen } from '../../../src/plugin/keys-screens.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
-import { changes, noKeys, outcome } from '../../support/outcomes.ts';
+import { changes, noKeys, outcome } from '../../support/builders/outcomes.ts';
 
 const done = { result: 'Succeeded', preview: outcome, restored: outcome, changes };
 

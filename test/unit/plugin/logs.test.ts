@@ -1,7 +1,7 @@
 // `kubectl etcdc logs` has the recorder between the members.
 import { expect, test } from '@jest/globals';
-import type { HistoryState } from '../../../src/agent/history/record-task.ts';
-import { agentContainer } from '../../../src/agent/task.ts';
+import type { HistoryState } from '../../../src/agent/protocol/record-task.ts';
+import { agentContainer } from '../../../src/agent/protocol/task.ts';
 import { logs } from '../../../src/plugin/commands/logs.ts';
 import { Kubectl, KubectlFailed } from '../../../src/plugin/kubectl.ts';
 

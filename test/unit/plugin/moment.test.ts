@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { Complaint } from '../../../src/plugin/kubectl.ts';
 import { exactly, local, momentIn, type Clock } from '../../../src/plugin/moment.ts';
 import { offsetsIn } from '../../../src/values/time.ts';
-import { numbersOf } from '../../support/histories.ts';
+import { numbersOf } from '../../support/builders/histories.ts';
 
 const clockIn = (zone: string, now = '2026-12-26T14:00:00.400Z'): Clock => ({
   now: Date.parse(now),

@@ -1,6 +1,6 @@
 // Which Pod of the operator the plugin asks.
 import { expect, test } from '@jest/globals';
-import { allShares, shareOf, writtenTable } from '../../../src/kube/share-table.ts';
+import { allShares, shareOf, writtenTable } from '../../../src/kube/sharding/share-table.ts';
 import { Kubectl } from '../../../src/plugin/kubectl.ts';
 import { replicaOf } from '../../../src/plugin/operator.ts';
 

@@ -1,15 +1,15 @@
 // `restore --at` and `history`: what they create, what they refuse, and what they show.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import type { EtcdCluster } from '../../../src/crd/etcdcluster.ts';
-import type { BackupStatus } from '../../../src/crd/history.ts';
+import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
+import type { BackupStatus } from '../../../src/crd/schema/history.ts';
 import type { Call } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
 import { whyNotCovered } from '../../../src/plugin/covered.ts';
 import { historyScreen } from '../../../src/plugin/history-screen.ts';
 import { Kubectl, KubectlFailed } from '../../../src/plugin/kubectl.ts';
 import { momentIn } from '../../../src/plugin/moment.ts';
-import { defaulted } from '../../support/cluster-specs.ts';
+import { defaulted } from '../../support/builders/cluster-specs.ts';
 
 const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
 const backup: BackupStatus = {

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { controlCharacter } from '../../support/untrusted-text.ts';
+import { controlCharacter } from '../../support/builders/untrusted-text.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdc-terminal-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { logEntry, logsOf } from '../../../src/plugin/commands/logs.ts';
 import { age, wrapped } from '../../../src/plugin/words.ts';
-import { defaulted } from '../../support/cluster-specs.ts';
+import { defaulted } from '../../support/builders/cluster-specs.ts';
 
 test.each([
   [0, '0s'],

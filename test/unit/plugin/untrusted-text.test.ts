@@ -7,9 +7,9 @@ import { explain } from '../../../src/explain/explain.ts';
 import type { Call } from '../../../src/plugin/command.ts';
 import { commands } from '../../../src/plugin/commands.ts';
 import { Complaint } from '../../../src/plugin/kubectl.ts';
-import { observed } from '../../support/observed.ts';
-import { hostile, HostileObjects } from '../../support/hostile-objects.ts';
-import { callsOf, commandsIn, controlCharacter } from '../../support/untrusted-text.ts';
+import { observed } from '../../support/builders/observed.ts';
+import { hostile, HostileObjects } from '../../support/builders/hostile-objects.ts';
+import { callsOf, commandsIn, controlCharacter } from '../../support/builders/untrusted-text.ts';
 
 const dump = dumpOf({
   ...observed(),

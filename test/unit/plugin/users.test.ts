@@ -2,15 +2,15 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import type { EtcdCluster } from '../../../src/crd/etcdcluster.ts';
-import type { EtcdUser } from '../../../src/crd/etcduser.ts';
+import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../../src/crd/schema/etcduser.ts';
 import { accessScreen, ownUsersScreen } from '../../../src/plugin/access-screen.ts';
 import { copyOf } from '../../../src/plugin/commands/restore.ts';
 import { environmentForm, shellForm } from '../../../src/plugin/connect/forms.ts';
 import { wayOfCluster, wayOfUser } from '../../../src/plugin/connect/way.ts';
-import { defaulted, type Written } from '../../support/cluster-specs.ts';
+import { defaulted, type Written } from '../../support/builders/cluster-specs.ts';
 import { expectPrinted } from '../../support/screens.ts';
-import { choosing } from '../../support/spellings.ts';
+import { choosing } from '../../support/builders/spellings.ts';
 
 const clusterWith = (auth: Written, { requireCertificate = true, enabled = true } = {}): EtcdCluster => ({
   metadata: { namespace: 'platform', name: 'etcd' },

@@ -1,9 +1,9 @@
-// The package `yaml` reads what the plugin writes. test/contract/plugin-untrusted-text.test.ts gives the same to kubectl.
+// The package `yaml` reads what the plugin writes. test/contract/plugin/plugin-untrusted-text.test.ts gives the same to kubectl.
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { yamlComment, yamlDocument, yamlString } from '../../../src/plugin/yaml.ts';
 import { printableText } from '../../../src/values/printable.ts';
-import { yamlPairs as pairs, yamlTexts as texts } from '../../support/yaml-texts.ts';
+import { yamlPairs as pairs, yamlTexts as texts } from '../../support/builders/yaml-texts.ts';
 
 const comment = yamlComment(texts);
 const document = yamlDocument(pairs);

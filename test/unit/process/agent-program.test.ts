@@ -1,8 +1,8 @@
 // With which image and command an operator outside of a Pod starts its agents.
 import { expect, test } from '@jest/globals';
-import { programOf } from '../../../src/controllers/agent-program.ts';
+import { programOf } from '../../../src/controllers/agent-pod/program.ts';
 import { applicationFiles, operatorSettings } from '../../../tools/build/operator-image.ts';
-import { FakeKube } from '../../support/fake-kube.ts';
+import { FakeKube } from '../../support/fakes/kube.ts';
 
 const outside = { command: ['/home/me/node', '/home/me/agent.js'], pullSecrets: ['pull'] };
 

@@ -5,8 +5,8 @@ import { KubeError } from '../../../src/errors.ts';
 import { InstalledCRDs } from '../../../src/process/installed-crds.ts';
 import { definitions, type Definition } from '../../../src/kube/objects.ts';
 import { generatedFiles } from '../../../tools/generate/crds.ts';
-import { FakeClock, settle } from '../../support/fake-clock.ts';
-import { FakeKube } from '../../support/fake-kube.ts';
+import { FakeClock, settle } from '../../support/fakes/clock.ts';
+import { FakeKube } from '../../support/fakes/kube.ts';
 
 const advice =
   'This replica does no work until you apply the CRDs of this version: `kubectl apply --server-side --force-conflicts -k manifests/crd`, or `helm upgrade` with crds.enabled.';

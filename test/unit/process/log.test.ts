@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { KubeError } from '../../../src/errors.ts';
 import { onceUntilItChanges, whyFields } from '../../../src/process/log.ts';
-import { FakeClock } from '../../support/fake-clock.ts';
+import { FakeClock } from '../../support/fakes/clock.ts';
 
 describe('a repeated error', () => {
   test('is logged once, and again when its text changes', () => {

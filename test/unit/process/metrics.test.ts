@@ -1,6 +1,6 @@
 // The metrics: their names are a contract, and a deleted cluster has no metrics.
 import { describe, expect, test } from '@jest/globals';
-import type { EtcdClusterStatus } from '../../../src/crd/etcdcluster.ts';
+import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 
 const at = '2026-01-01T00:00:00Z';

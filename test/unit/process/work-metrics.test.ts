@@ -1,12 +1,12 @@
 // The metrics that say which cluster costs most, and whether the operator keeps up: from a real loop.
 import { expect, test } from '@jest/globals';
-import { budgetsWithin } from '../../../src/controllers/budgets.ts';
-import { startLoop, type LoopOptions } from '../../../src/controllers/loop.ts';
+import { budgetsWithin } from '../../../src/controllers/runtime/budgets.ts';
+import { startLoop, type LoopOptions } from '../../../src/controllers/runtime/loop.ts';
 import { asKubeRequest } from '../../../src/kube/spending.ts';
 import { createLog } from '../../../src/process/log.ts';
 import { createMetrics, type Metrics } from '../../../src/process/metrics.ts';
-import { settle } from '../../support/fake-clock.ts';
-import { FakeKube } from '../../support/fake-kube.ts';
+import { settle } from '../../support/fakes/clock.ts';
+import { FakeKube } from '../../support/fakes/kube.ts';
 
 function loopOf(metrics: Metrics, options: Pick<LoopOptions, 'subject' | 'pass' | 'workers'>) {
   const kube = new FakeKube();

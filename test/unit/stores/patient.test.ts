@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { describe, expect, test } from '@jest/globals';
 import { extentOf, type Client } from '../../../src/stores/client.ts';
 import { PatientStore } from '../../../src/stores/patient.ts';
-import { bytesOf, failed, textOf } from '../../support/store-bodies.ts';
+import { bytesOf, failed, textOf } from '../../support/builders/store-bodies.ts';
 
 const never = (): Promise<never> => new Promise(() => undefined);
 const patience = { outageMs: 20, silenceMs: 10, pauseMs: 1, stallMs: 10 };

@@ -3,10 +3,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import type { StoreCode } from '../../../src/errors.ts';
 import { storeErrorOf } from '../../../src/stores/failures.ts';
 import { ConnectionError, failureOf, type Details } from '../../../src/stores/s3-failures.ts';
-import { FaultyProxy, type Answer, type Seen } from '../../support/faulty-proxy.ts';
-import { s3At, s3Error, s3Keys } from '../../support/s3-ground.ts';
-import { bytesOf, failed, textOf } from '../../support/store-bodies.ts';
-import { openWith, shortPatience } from '../../support/store-ground.ts';
+import { FaultyProxy, type Answer, type Seen } from '../../support/environments/faulty-proxy.ts';
+import { s3At, s3Error, s3Keys } from '../../support/environments/s3.ts';
+import { bytesOf, failed, textOf } from '../../support/builders/store-bodies.ts';
+import { openWith, shortPatience } from '../../support/environments/store.ts';
 
 let server: FaultyProxy;
 

@@ -4,11 +4,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import type { Destination } from '../../../src/crd/destination.ts';
-import { FaultyProxy } from '../../support/faulty-proxy.ts';
-import { json, podToken } from '../../support/gcs-ground.ts';
-import { openWith } from '../../support/store-ground.ts';
-import { trustedCertificate } from '../../support/trusted-certificate.ts';
+import type { Destination } from '../../../src/crd/schema/destination.ts';
+import { FaultyProxy } from '../../support/environments/faulty-proxy.ts';
+import { json, podToken } from '../../support/environments/gcs.ts';
+import { openWith } from '../../support/environments/store.ts';
+import { trustedCertificate } from '../../support/environments/trusted-certificate.ts';
 
 const environment = process.env;
 let plain: FaultyProxy;

@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { taskVariable, volumeFolder, type Task } from '../../../src/agent/task.ts';
+import { taskVariable, volumeFolder, type Task } from '../../../src/agent/protocol/task.ts';
 import { bundleOperator, packageFolders } from '../../../tools/build/bundle.ts';
 import { linkedLibraries } from '../../../tools/build/images.ts';
 import { applicationFiles } from '../../../tools/build/operator-image.ts';
-import { entry, walFile } from '../../support/wal.ts';
+import { entry, walFile } from '../../support/builders/wal.ts';
 
 describe('the bundle', () => {
   test('runs alone, with CommonJS packages inside and the names of errors kept', async () => {

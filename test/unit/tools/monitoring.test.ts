@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { phases } from '../../../src/crd/phases.ts';
+import { phases } from '../../../src/crd/schema/phases.ts';
 import { reasons } from '../../../src/crd/reasons.ts';
 import { createMetrics } from '../../../src/process/metrics.ts';
 import { dashboards } from '../../../tools/monitoring/files.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { Cron } from 'croner';
 import { lastUntil, nextAfter } from '../../../src/values/cron.ts';
-import { choosing, someSchedule } from '../../support/spellings.ts';
+import { choosing, someSchedule } from '../../support/builders/spellings.ts';
 
 const now = Date.parse('2026-03-29T12:00:00Z');
 const times = (schedule: string, zone = 'UTC') => lastUntil(schedule, zone, now, 20);

@@ -1,7 +1,7 @@
 // Durations as people write them, and as etcd gets them.
 import { expect, test } from '@jest/globals';
 import { durationMs, plainDuration } from '../../../src/values/duration.ts';
-import { choosing, someDuration } from '../../support/spellings.ts';
+import { choosing, someDuration } from '../../support/builders/spellings.ts';
 
 test.each([
   ['30d', '720h'],

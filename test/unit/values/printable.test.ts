@@ -7,7 +7,7 @@ import {
   printableText,
 } from '../../../src/values/printable.ts';
 import { truncated } from '../../../src/values/sentence.ts';
-import { commandsIn, controlCharacter, untrustedTexts } from '../../support/untrusted-text.ts';
+import { commandsIn, controlCharacter, untrustedTexts } from '../../support/builders/untrusted-text.ts';
 
 const texts = untrustedTexts(2_000);
 

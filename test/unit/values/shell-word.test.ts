@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { shellWord } from '../../../src/values/shell-word.ts';
-import { restrictBash, untrustedTexts } from '../../support/untrusted-text.ts';
+import { restrictBash, untrustedTexts } from '../../support/builders/untrusted-text.ts';
 
 const texts = untrustedTexts(2_000);
 const script = `printf '%s\\0' ${texts.map(shellWord).join(' ')}\n`;

@@ -1,6 +1,6 @@
 // The EtcdClusters of a fleet, by their namespaces: creates them, and knows the status of each from one watch.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { EtcdClusterStatus } from '../../../src/crd/etcdcluster.ts';
+import type { EtcdClusterStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import type { Api } from '../../../test/support/e2e/api.ts';
 import { etcdClusters } from '../../../test/support/e2e/kinds.ts';
 import { patienceSeconds } from '../../../test/support/e2e/wait.ts';

@@ -1,6 +1,6 @@
 // After a long rest, members and a replica fail. The figures say how long the operator needs to notice, and to act.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { tableIn } from '../../../src/kube/share-table.ts';
+import { tableIn } from '../../../src/kube/sharding/share-table.ts';
 import { pods } from '../../../test/support/e2e/kinds.ts';
 import { operatorLease, operatorNamespace, podOf } from '../../../test/support/e2e/operator.ts';
 import { exec } from '../../cluster/exec.ts';

@@ -1,6 +1,6 @@
 // The etcd processes of a fleet: a fake etcd for each namespace, with the listeners of its members.
-import type { StartOptions } from '../../../test/support/fake-etcd-start.ts';
-import { FakeEtcd } from '../../../test/support/fake-etcd.ts';
+import type { StartOptions } from '../../../test/support/fakes/etcd-start.ts';
+import { FakeEtcd } from '../../../test/support/fakes/etcd.ts';
 import { serveMember } from './member-server.ts';
 
 /** After so many seconds without a start, an end or a change, time changes nothing in a fake etcd. So a fleet at rest costs no ticks. */

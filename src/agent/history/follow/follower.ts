@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { toHex } from '../../../etcd/endpoint.ts';
 import { etcdError } from '../../../etcd/grpc-errors.ts';
-import type { Cause } from '../record-task.ts';
+import type { Cause } from '../../protocol/record-task.ts';
 import type { Line } from './line.ts';
 import { Broken, type Listener, type Position } from './listener.ts';
 import { Looks } from './looks.ts';

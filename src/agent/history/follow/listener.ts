@@ -1,7 +1,7 @@
 // What a follower tells, and to whom: the recorder, or anything else that wants the entries of a cluster.
 import type { EtcdError } from '../../../errors.ts';
 import type { Entry } from '../entry.ts';
-import type { Cause } from '../record-task.ts';
+import type { Cause } from '../../protocol/record-task.ts';
 
 /** Enough to go on, and to notice that the source has another history. */
 export interface Position {

@@ -7,7 +7,7 @@ import { Lease } from '../../../etcd/gen/stream_pb.ts';
 import { etcdError } from '../../../etcd/grpc-errors.ts';
 import { readingMs } from '../../../etcd/snapshot.ts';
 import { same } from '../../../values/same.ts';
-import { largestOnLeader } from '../../member.ts';
+import { largestOnLeader } from '../../snapshot/member.ts';
 import type { Line } from './line.ts';
 import type { Source } from './source.ts';
 import type { Tail } from './tail.ts';

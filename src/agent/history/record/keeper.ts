@@ -2,15 +2,15 @@
 // Danger avoided: the recorder deletes the history of another cluster with the same name, or what a running restore still reads.
 import { same } from '../../../values/same.ts';
 import { Failure } from '../../failure.ts';
-import { snapshotID } from '../../names.ts';
+import { snapshotID } from '../../protocol/names.ts';
 import { mark } from '../chain.ts';
 import { hourAt, hourFolder, hourMarker, keysMarker, segmentName, voidMarker } from '../names.ts';
 import type { Hour, Index, KeyChange, Void } from '../names.ts';
-import type { RecordTask, StoredSnapshots } from '../record-task.ts';
+import type { RecordTask, StoredSnapshots } from '../../protocol/record-task.ts';
 import type { Run } from '../runs.ts';
 import { revisionsOf, type Shelf } from '../shelf.ts';
 import { stretchesOf, type Listing } from '../stretches.ts';
-import { isUsable, keySetOf, writtenBy, type Abilities } from '../usable-bases.ts';
+import { isUsable, keySetOf, writtenBy, type Abilities } from '../../protocol/usable-bases.ts';
 import { expiredHours } from './retention.ts';
 import { resumePoint } from './resume.ts';
 import { exactly } from './state.ts';

@@ -12,7 +12,7 @@ import { Follower, type FollowerPace } from '../follow/follower.ts';
 import type { Listener, Pause, Position } from '../follow/listener.ts';
 import { Source } from '../follow/source.ts';
 import type { Part, Segment } from '../names.ts';
-import type { HistoryLine, HistoryState, RecordTask } from '../record-task.ts';
+import type { HistoryLine, HistoryState, RecordTask } from '../../protocol/record-task.ts';
 import { Shelf } from '../shelf.ts';
 import { completedBefore } from '../stretches.ts';
 import { Cutter } from './cutter.ts';

@@ -1,15 +1,15 @@
 // What the recorder says about the history in the store. Pure.
-import { listedSpans } from '../../../crd/listed-spans.ts';
+import { listedSpans } from '../../../crd/helpers/listed-spans.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { hourFolder, type Span } from '../names.ts';
 import { overviewOf } from '../overview.ts';
-import type { HistoryState, Interruption } from '../record-task.ts';
+import type { HistoryState, Interruption } from '../../protocol/record-task.ts';
 import { recoveryWindows, type RecoveryWindow } from '../recovery-windows.ts';
 import { difference, intersection, union } from '../spans.ts';
 import { stretchesOf, withBases, type Base, type Listing, type Stretch } from '../stretches.ts';
-import { isReadableBy, isUsable, writtenBy, type Abilities } from '../usable-bases.ts';
+import { isReadableBy, isUsable, writtenBy, type Abilities } from '../../protocol/usable-bases.ts';
 
 type Stored = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'trouble' | 'storedSnapshots'>;
 

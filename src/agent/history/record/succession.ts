@@ -1,10 +1,10 @@
 // The recorder of a cluster from which another one has taken over. Only it has the credentials and the volume of the store, so it leaves the
 // file about the takeover. Whenever it finds that file, it stops the writes of its cluster.
 // Danger avoided: the old cluster comes back, for example from a backup of its volumes, and accepts writes beside the new one.
-import type { Successor } from '../../../crd/replacement.ts';
-import { keepFence } from '../../standby/fence.ts';
+import type { Successor } from '../../../crd/helpers/replacement.ts';
+import { keepFence } from '../fence.ts';
 import type { Source } from '../follow/source.ts';
-import type { RecordTask } from '../record-task.ts';
+import type { RecordTask } from '../../protocol/record-task.ts';
 import { readSuccessor, writeSuccessor } from '../replaced.ts';
 import type { Shelf } from '../shelf.ts';
 import type { Troubles } from './troubles.ts';

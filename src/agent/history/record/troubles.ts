@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdError, StoreError } from '../../../errors.ts';
 import { Failure, wordsOf } from '../../failure.ts';
 import { isRefusal } from '../follow/source.ts';
-import type { HistoryState } from '../record-task.ts';
+import type { HistoryState } from '../../protocol/record-task.ts';
 
 /** What loses writes comes first. */
 const works = ['packing', 'writing', 'marking', 'following', 'fencing', 'listing', 'reading', 'deleting'] as const;

@@ -2,7 +2,7 @@
 // answer is per member. Pure.
 // Dangers avoided: a member on a volume counts as lost without its Pod. A member in memory restarts empty with its old
 // identity.
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { areFirstMembersFinal } from './identity.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';

@@ -1,13 +1,13 @@
 // Which NetworkPolicy a cluster needs, and how the stored one differs. Pure.
-import { delegatedPrefixes } from '../../../crd/access.ts';
-import { patterns } from '../../../crd/patterns.ts';
+import { delegatedPrefixes } from '../../../crd/helpers/access.ts';
+import { patterns } from '../../../crd/schema/patterns.ts';
 import type { NetworkPolicy } from '../../../kube/objects.ts';
 import { same } from '../../../values/same.ts';
 import { desiredNetworkPolicy, lastNamespacesIn } from '../desired/network-policy.ts';
 import { isAsDesired } from '../desired/user-fields.ts';
 import type { Observed } from '../observed/observed.ts';
 import { clusterName } from './identity.ts';
-import { namespacesOfTenants } from './tenants.ts';
+import { namespacesOfTenants } from './auth/tenants.ts';
 
 export const wantsPolicy = ({ cluster }: Observed): boolean => cluster.spec.networkPolicy?.enabled === true;
 

@@ -1,6 +1,6 @@
 // Which members have to change. They do not run the next version of the upgrade path, their Pod has an old spec, or an
 // EtcdOperation asks for a restart. Pure.
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import { oncePerObject } from '../../../values/memo.ts';
 import type { Resources } from '../desired/amounts.ts';

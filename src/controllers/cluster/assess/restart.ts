@@ -10,7 +10,7 @@ import { isDefragmentedByPolicy, versionVariables } from '../desired/arguments.t
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isRaised } from './alarms.ts';
-import { isAuthOn } from './auth.ts';
+import { isAuthOn } from './auth/auth.ts';
 import { isInMemory } from './medium.ts';
 import { isVoter, namesOf, voterCount } from './members.ts';
 import { isWorthDefragmenting } from './space.ts';

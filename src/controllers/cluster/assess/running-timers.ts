@@ -1,5 +1,5 @@
 // The states of this observation that the operator times. Pure.
-import { parsed } from '../../agent-answer.ts';
+import { parsed } from '../../agent-pod/answer.ts';
 import type { EarlierObservation, Observed, Timer, Timers } from '../observed/observed.ts';
 import { timedConnections } from './connections.ts';
 import { isDown, isReturning, isSilent, isStuck } from './down.ts';

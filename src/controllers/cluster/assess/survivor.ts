@@ -1,6 +1,6 @@
 // After a loss of quorum: whose data is left, and who has most of it. Pure.
-import type { BootstrapStatus } from '../../../crd/etcdcluster.ts';
-import type { DataLeft } from '../../../crd/recovery.ts';
+import type { BootstrapStatus } from '../../../crd/schema/etcdcluster.ts';
+import type { DataLeft } from '../../../crd/helpers/recovery.ts';
 import { quorum } from '../../../etcd/quorum.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';

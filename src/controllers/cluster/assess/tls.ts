@@ -3,7 +3,7 @@
 // only when all others are at most one step behind.
 // Why one step at a time: docs/decisions/0015-certificates.md
 import { clientModes, peerModes, peerScheme, type MemberTLS } from '../../../etcd/tls-arguments.ts';
-import { isAuthOn } from './auth.ts';
+import { isAuthOn } from './auth/auth.ts';
 import { notedTLS, noTLS, trustHash, usesTLS, wantedTLS, type Authorities, type PodTLS } from '../desired/tls.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';

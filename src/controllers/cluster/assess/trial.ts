@@ -1,6 +1,6 @@
 // The trial of a changed spec. One member gets the spec first. Until a member runs with it, new Pods of the others follow the
 // last spec with which all members ran, also after the first member was replaced. An edit of the spec ends the trial. Pure.
-import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { hash } from '../../../values/hash.ts';
 import { oncePerObject } from '../../../values/memo.ts';
 import { listedShortly } from '../../../values/sentence.ts';

@@ -1,5 +1,5 @@
 // The versions on the way to the version in the spec: etcd changes by one minor at a time. Pure.
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { isMinorAbove, olderFirst, pathTo } from '../../../etcd/upgrade-path.ts';
 import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
 import type { Member } from '../observed/member.ts';

@@ -3,7 +3,7 @@
 // has.
 // Why the quota does not follow the spec: docs/decisions/0009-volumes.md
 import type { V1NodeSelectorRequirement, V1NodeSelectorTerm } from '@kubernetes/client-node';
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { mostQuota } from '../../../etcd/arguments.ts';
 import type { Raw } from '../../../kube/objects.ts';
 import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
@@ -12,7 +12,7 @@ import type { ClaimFacts } from '../observed/claim.ts';
 import type { Member } from '../observed/member.ts';
 import type { NodeFacts } from '../observed/node.ts';
 import type { Observed, Timer } from '../observed/observed.ts';
-import { mustAskForCertificate, type Seen as SeenOfLogin } from './login.ts';
+import { mustAskForCertificate, type Seen as SeenOfLogin } from './auth/login.ts';
 import { mediumOf, mediumOfNew, whyOtherMedium, type Medium } from './medium.ts';
 import { fileSystemTimer, growingTimer, seenFor } from './timers.ts';
 

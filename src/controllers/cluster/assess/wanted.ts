@@ -1,17 +1,17 @@
 // What people ask for: the spec as far as the operator can apply it, a deletion, maintenance windows, and EtcdOperations. Pure.
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
-import type { OperationType } from '../../../crd/etcdoperation.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
+import type { OperationType } from '../../../crd/schema/etcdoperation.ts';
 import { isPausedByAnnotation, retentionFinalizer } from '../../../crd/labels.ts';
-import { openingRestore } from '../../../crd/tenants.ts';
+import { openingRestore } from '../../../crd/helpers/tenants.ts';
 import { problems } from '../../../crd/validate.ts';
-import { closedAt, type Closed } from '../../../crd/windows.ts';
+import { closedAt, type Closed } from '../../../crd/helpers/windows.ts';
 import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Task } from '../observed/operation.ts';
 import { areFirstMembersFinal, latchedVersion } from './identity.ts';
 import { hasClaims, mediaOf } from './medium.ts';
 import { presumedVoters, voterCount } from './members.ts';
-import { isSwitchOpen } from './switch.ts';
+import { isSwitchOpen } from './standby/switch.ts';
 
 /** What is wrong with the spec although the API server has accepted it, as sentences. */
 export const specProblems: (o: Observed) => readonly string[] = oncePerObject((o) => {

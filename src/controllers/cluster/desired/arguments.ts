@@ -1,5 +1,5 @@
 // The arguments of a member's etcd, from the spec. src/etcd/arguments.ts knows the names of arguments in each minor version.
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { etcdArguments, quotaForVolume, type EtcdArguments, type EtcdOptions } from '../../../etcd/arguments.ts';
 import { peerScheme } from '../../../etcd/tls-arguments.ts';
 import { durationMs } from '../../../values/duration.ts';

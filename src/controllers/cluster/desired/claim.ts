@@ -1,7 +1,7 @@
 // The PVC of a member. It has no owner: garbage collection must never delete data.
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { isReservedLabelOnClaims, isReservedOnClaims } from '../../../crd/patterns.ts';
+import { isReservedLabelOnClaims, isReservedOnClaims } from '../../../crd/schema/patterns.ts';
 import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim } from '../../../kube/objects.ts';
 import { memberLabels, type ClusterName } from './names.ts';

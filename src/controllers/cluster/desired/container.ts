@@ -1,8 +1,8 @@
 // The container `etcd` of a member's Pod, and its image.
 import type { V1Container, V1EnvVar, V1Probe } from '@kubernetes/client-node';
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { containerSecurity } from '../../../crd/pod-security.ts';
+import { containerSecurity } from '../../../crd/helpers/pod-security.ts';
 import { Bug } from '../../../errors.ts';
 import { clientPort, metricsPort, peerPort, probesFor, type ProcessCheck } from '../../../etcd/arguments.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';

@@ -4,14 +4,14 @@
 // Policies that accept the Pod of a member must accept the image Pod too. So both have the same labels, container name, probes and security.
 // Why a Pod of its own: docs/decisions/0008-changes-of-version.md
 import type { V1Affinity, V1Container } from '@kubernetes/client-node';
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
 import { hash } from '../../../values/hash.ts';
 import { oncePerObject } from '../../../values/memo.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { agentPod } from '../../agent-pod.ts';
+import { agentPod } from '../../agent-pod/pod.ts';
 import { containerName, desiredContainer, etcdCommand, imagesNote } from './container.ts';
 import { imagePodName, type ClusterName } from './names.ts';
 import { agentSpecOf, commonPodFields, hashesOf } from './pod.ts';

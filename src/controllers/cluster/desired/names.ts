@@ -1,5 +1,5 @@
 // Names and labels of all objects of an EtcdCluster. They are a contract: manifests and tools of users depend on them.
-import type { EtcdCluster, EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
 import { clientPort, peerPort } from '../../../etcd/arguments.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';

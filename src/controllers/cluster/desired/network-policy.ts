@@ -1,13 +1,13 @@
 // The ingress NetworkPolicy of a cluster. Policies add up, so it opens only what is needed: users can open more, but cannot close anything. Pure.
 import type { V1LabelSelector, V1NetworkPolicyIngressRule, V1NetworkPolicyPeer } from '@kubernetes/client-node';
-import { feederPort } from '../../../agent/standby/feed-task.ts';
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import { feederPort } from '../../../agent/protocol/feed-task.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
-import type { PolicyPeer } from '../../../crd/network-policy.ts';
+import type { PolicyPeer } from '../../../crd/schema/network-policy.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
 import { networkPolicies, type NetworkPolicy, type Raw } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { votePorts } from './feeder.ts';
+import { votePorts } from './standby/feeder.ts';
 import { clusterLabels, networkPolicyName, type ClusterName } from './names.ts';
 import { ownedMetadata } from './user-fields.ts';
 

@@ -6,9 +6,9 @@ import type {
   V1TopologySpreadConstraint,
   V1Volume,
 } from '@kubernetes/client-node';
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, inQuorumGate, labels } from '../../../crd/labels.ts';
-import { podSecurity } from '../../../crd/pod-security.ts';
+import { podSecurity } from '../../../crd/helpers/pod-security.ts';
 import { minorOf } from '../../../etcd/versions.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
@@ -16,7 +16,7 @@ import { hash } from '../../../values/hash.ts';
 import { oncePerKey, oncePerObject } from '../../../values/memo.ts';
 import { parseQuantity } from '../../../values/quantity.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import type { AgentSpec } from '../../agent-spec.ts';
+import type { AgentSpec } from '../../agent-pod/spec.ts';
 import { desiredContainer, imagesNote, secretVolumes, volumeName, type ContainerInput } from './container.ts';
 import { memberLabels, peersService, type ClusterName, type Role } from './names.ts';
 import { memberSelector } from './services.ts';

@@ -2,20 +2,26 @@
 // Etcd's own tool makes the data directory, and an agent puts the directory in its place. Pure.
 // Why a Pod of its own: docs/decisions/0023-restores.md
 import type { V1Container, V1PodSpec, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
-import type { Replay, Target } from '../../../agent/replay/replay-task.ts';
-import { identitiesFolder, survivorFolder, type FetchTask, type FinishTask, type Task } from '../../../agent/task.ts';
-import type { Destination } from '../../../crd/destination.ts';
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { Replay, Target } from '../../../agent/protocol/replay-task.ts';
+import {
+  identitiesFolder,
+  survivorFolder,
+  type FetchTask,
+  type FinishTask,
+  type Task,
+} from '../../../agent/protocol/task.ts';
+import type { Destination } from '../../../crd/schema/destination.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
-import { usualJump } from '../../../crd/recovery.ts';
-import type { Restore } from '../../../crd/restore.ts';
+import { usualJump } from '../../../crd/helpers/recovery.ts';
+import type { Restore } from '../../../crd/schema/restore.ts';
 import { prepareCommand, replayCommand } from '../../../etcd/replay.ts';
 import { resolvesPeerURL, forcedCommand, restoreCommand, type RestoreCommand } from '../../../etcd/restore.ts';
 import type { Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-container.ts';
-import { agentPod } from '../../agent-pod.ts';
+import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-pod/container.ts';
+import { agentPod } from '../../agent-pod/pod.ts';
 import { dataPath, quotaOf, volumePath } from './arguments.ts';
 import { desiredContainer, volumeName, type ContainerInput } from './container.ts';
 import { restorePodName } from './names.ts';

@@ -1,6 +1,6 @@
 // The Services of a cluster: one for clients, one that gives members their DNS names, and one for each member, which keeps its address.
 // All select also by the UID of the cluster: Pods of a deleted cluster with the same name possibly still exist.
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
 import { clientPort, metricsPort, peerPort } from '../../../etcd/arguments.ts';
 import type { Service } from '../../../kube/objects.ts';

@@ -2,7 +2,7 @@
 // member trusts are in the Pod itself: etcd reads them only when it starts, so the Pod shows what its etcd trusts.
 // Why the CAs are in the Pod: docs/decisions/0015-certificates.md
 import type { V1EnvVar, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import { clientPort } from '../../../etcd/arguments.ts';

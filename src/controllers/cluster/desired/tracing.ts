@@ -1,6 +1,6 @@
 // What a member needs for `etcd.tracing`: variables in its ticket, and the CA of the collector in its Pod.
 import type { V1EnvVar } from '@kubernetes/client-node';
-import type { EtcdClusterSpec } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../crd/schema/etcdcluster.ts';
 import { collectorCAVariable, tracingVariables } from '../../../etcd/tracing.ts';
 import type { Raw } from '../../../kube/objects.ts';
 import type { MemberInput } from './arguments.ts';

@@ -1,7 +1,7 @@
 // The metadata that the spec sets on objects, and whether a live object is as desired.
 import { apiVersion, etcdClusters } from '../../../crd/kinds.ts';
 import { annotations } from '../../../crd/labels.ts';
-import { isReservedAnnotation, isReservedLabel } from '../../../crd/patterns.ts';
+import { isReservedAnnotation, isReservedLabel } from '../../../crd/schema/patterns.ts';
 import type { Patch } from '../../../kube/kube.ts';
 import type { KubeObject, ObjectMeta } from '../../../kube/objects.ts';
 import { parseQuantity } from '../../../values/quantity.ts';

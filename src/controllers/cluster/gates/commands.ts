@@ -1,6 +1,6 @@
 // Commands of kubectl and etcdctl for the user. Pure.
 import { etcdClusters, group } from '../../../crd/kinds.ts';
-import { isAuthOn } from '../assess/auth.ts';
+import { isAuthOn } from '../assess/auth/auth.ts';
 import { clusterName } from '../assess/identity.ts';
 import { clientService } from '../desired/names.ts';
 import type { Observed } from '../observed/observed.ts';

@@ -2,11 +2,11 @@
 import { isFull, needsDefragmentation, type Space } from '../../../etcd/copy-space.ts';
 import { roundedUp } from '../../../etcd/arguments.ts';
 import { listedShortly, withFullStop } from '../../../values/sentence.ts';
-import { copyState } from '../assess/standby.ts';
+import { copyState } from '../assess/standby/standby.ts';
 import { quotaOf } from '../desired/arguments.ts';
 import type { Observed } from '../observed/observed.ts';
-import type { Obstacle } from './old-objects.ts';
-import { howToRaiseQuota } from './source.ts';
+import type { Obstacle } from './standby/source-objects.ts';
+import { howToRaiseQuota } from './standby/source.ts';
 
 /** A feeder of an earlier release reports no sizes. */
 export function copySpace(o: Observed): readonly Obstacle[] {

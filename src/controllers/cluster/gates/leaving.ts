@@ -1,6 +1,6 @@
 // Which members must leave the membership, and why. Pure.
 // Why all reasons share two rules: docs/decisions/0004-members-that-go.md
-import { replaceAfterMs } from '../../../crd/recovery.ts';
+import { replaceAfterMs } from '../../../crd/helpers/recovery.ts';
 import { oncePerObject } from '../../../values/memo.ts';
 import { whyDiskLost, whyLost } from '../assess/data.ts';
 import { isAnnouncing, isDown, isStuck } from '../assess/down.ts';

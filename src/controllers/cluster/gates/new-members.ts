@@ -1,5 +1,5 @@
 // What new members get: a place, a version, and the spec of the first members. Pure.
-import type { Restore } from '../../../crd/restore.ts';
+import type { Restore } from '../../../crd/schema/restore.ts';
 import { olderFirst } from '../../../etcd/upgrade-path.ts';
 import { mayHavePod } from '../assess/data.ts';
 import { areFirstMembersFinal, isFormer, isNewMember, wasKnown } from '../assess/identity.ts';

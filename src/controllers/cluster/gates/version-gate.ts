@@ -8,10 +8,10 @@
 // - A member with a version below the cluster version ends with a panic.
 // - No empty member can join while a downgrade is enabled.
 // Why the operator writes entries that delete nothing: docs/decisions/0008-changes-of-version.md
-import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../../crd/kinds.ts';
 import { labels as ownLabels } from '../../../crd/labels.ts';
-import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
+import { isReservedLabelOnClaims } from '../../../crd/schema/patterns.ts';
 import { allowedHost } from '../../../etcd/endpoint.ts';
 import { panicsOnAuthStatus } from '../../../etcd/rpc-versions.ts';
 import { isMinorAbove, olderFirst } from '../../../etcd/upgrade-path.ts';

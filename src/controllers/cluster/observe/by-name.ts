@@ -1,11 +1,11 @@
 // Reads after the labelled objects are known: volumes, nodes, classes, the admission policy, schedules, snapshots, and missing PVCs and Pods.
-import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
-import type { Destination } from '../../../crd/destination.ts';
-import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
-import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
+import type { Destination } from '../../../crd/schema/destination.ts';
+import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../../crd/schema/etcdsnapshotschedule.ts';
 import { etcdSnapshots, etcdSnapshotSchedules } from '../../../crd/kinds.ts';
 import { labels, protectionPolicy } from '../../../crd/labels.ts';
-import type { Restore } from '../../../crd/restore.ts';
+import type { Restore } from '../../../crd/schema/restore.ts';
 import { isTooLarge, KubeError } from '../../../errors.ts';
 import { isNamespaceEnding, orAbsent, orUnknown } from '../../../kube/absent.ts';
 import type { Kube, Name } from '../../../kube/kube.ts';
@@ -27,7 +27,7 @@ import {
 } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { programOf, type AgentSource } from '../../agent-program.ts';
+import { programOf, type AgentSource } from '../../agent-pod/program.ts';
 import { classFacts, type ClassFacts, type VolumeFound } from '../observed/claim.ts';
 import type { Logs, LogsOfPod } from '../observed/image-pod.ts';
 import { nodeFacts, type NeededOfNode, type NodeFacts } from '../observed/node.ts';
@@ -39,12 +39,12 @@ import {
   sourceOfSnapshot,
   type RestoreSource,
   type Source,
-} from '../observed/restore.ts';
-import { isLastResortCandidate } from '../observed/snapshot-ways.ts';
+} from '../observed/restore/restore.ts';
+import { isLastResortCandidate } from '../observed/restore/snapshot-ways.ts';
 import { scheduleFacts, versionSnapshotOf, type ScheduleFacts } from '../observed/snapshots.ts';
 import { SharedNodes } from './shared-nodes.ts';
-import { fromSnapshots } from './snapshot-lists.ts';
-import { withUsableWay } from './way-to-snapshot.ts';
+import { fromSnapshots } from './restore/snapshot-lists.ts';
+import { withUsableWay } from './restore/way-to-snapshot.ts';
 
 export interface Around {
   /** By name. Without those that the operator is not allowed to read. */

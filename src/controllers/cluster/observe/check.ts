@@ -1,12 +1,12 @@
 // Reads what a CheckPerformance has left, once its agent has no more work.
-import { agentContainer } from '../../../agent/task.ts';
-import { checkAgentName } from '../../../crd/check-asked.ts';
+import { agentContainer } from '../../../agent/protocol/task.ts';
+import { checkAgentName } from '../../../crd/schema/check-asked.ts';
 import { EtcdError } from '../../../errors.ts';
 import { endpointOf, type Asked } from '../../../etcd/endpoint.ts';
 import { orAbsent } from '../../../kube/absent.ts';
 import { pods, type Pod } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
-import { isOver } from '../../agent-state.ts';
+import { isOver } from '../../agent-pod/state.ts';
 import { runningCheck } from '../assess/check.ts';
 import { leaderOf } from '../assess/members.ts';
 import type { Observed } from '../observed/observed.ts';

@@ -1,5 +1,5 @@
 // What an observation asks etcd: the state of each member, the membership list, and the users. A member that does not answer is no error.
-import { isSecretName } from '../../../crd/patterns.ts';
+import { isSecretName } from '../../../crd/schema/patterns.ts';
 import { endpointOf, toHex, type Asked } from '../../../etcd/endpoint.ts';
 import type { Endpoint, Etcd, MemberMetrics } from '../../../etcd/etcd.ts';
 import { orAbsent } from '../../../kube/absent.ts';
@@ -7,7 +7,7 @@ import { secrets } from '../../../kube/objects.ts';
 import { flawsOf } from '../../../values/password.ts';
 import { listed } from '../../../values/sentence.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { authNames, hasUsers, loginsWithSecret } from '../assess/auth.ts';
+import { authNames, hasUsers, loginsWithSecret } from '../assess/auth/auth.ts';
 import {
   answerOfFailure,
   answerOfStatus,
@@ -18,9 +18,9 @@ import {
   type Membership,
   type Metrics,
 } from '../observed/answer.ts';
-import { nameOfPassword, passwordVersion, valueIn, type AuthFacts } from '../observed/auth.ts';
+import { nameOfPassword, passwordVersion, valueIn, type AuthFacts } from '../observed/auth/auth.ts';
 import type { Observed } from '../observed/observed.ts';
-import { secretKeptMs } from './login.ts';
+import { secretKeptMs } from './auth/login.ts';
 import type { Remembered, Sources } from './observe.ts';
 
 export interface EtcdReads {

@@ -24,7 +24,7 @@ import { latchOf } from '../observed/latch.ts';
 import { serviceFacts, ticketFacts, type Member } from '../observed/member.ts';
 import { hasLabels, hasNoOwner } from '../observed/metadata.ts';
 import { podFacts, type PodFacts } from '../observed/pod.ts';
-import { restorePodFacts, type RestorePodFacts } from '../observed/restore.ts';
+import { restorePodFacts, type RestorePodFacts } from '../observed/restore/restore.ts';
 import type { EtcdReads } from './etcd.ts';
 import type { KubeReads, Labelled } from './kube.ts';
 

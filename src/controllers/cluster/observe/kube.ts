@@ -1,6 +1,6 @@
 // What an observation reads from Kubernetes: all objects of one cluster, read in parallel.
 import { withDefaults } from '../../../crd/defaults.ts';
-import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../crd/kinds.ts';
 import { labels } from '../../../crd/labels.ts';
 import { isTooLarge, KubeError } from '../../../errors.ts';
@@ -20,7 +20,7 @@ import {
   type Service,
 } from '../../../kube/objects.ts';
 import { trimmed } from '../../../kube/trimmed.ts';
-import { OpenOperations } from '../../open-operations.ts';
+import { OpenOperations } from '../../shared/open-operations.ts';
 import type { Logs } from '../observed/image-pod.ts';
 import { openTasks, type Task } from '../observed/operation.ts';
 import type { Around, FoundClaims, FoundPods } from './by-name.ts';

@@ -2,10 +2,10 @@
 import { orAbsent } from '../../../kube/absent.ts';
 import { secrets, type Secret } from '../../../kube/objects.ts';
 import { collectorCAKey } from '../desired/tracing.ts';
-import { valueIn } from '../observed/auth.ts';
+import { valueIn } from '../observed/auth/auth.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Labelled } from './kube.ts';
-import { secretKeptMs } from './login.ts';
+import { secretKeptMs } from './auth/login.ts';
 import type { Remembered, Sources } from './observe.ts';
 
 export async function observeCollectorCA(

@@ -1,5 +1,5 @@
 // Which objects and answers an observation needs in addition to those that it always reads. Pure.
-import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
+import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { allowedHostIn, type Asked } from '../../../etcd/endpoint.ts';
 import { quorum } from '../../../etcd/quorum.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
@@ -27,7 +27,7 @@ import type { LogsToRead, ToRead } from './by-name.ts';
 import type { EtcdReads } from './etcd.ts';
 import { claimOf, isOf, memberOf, ourName, serviceNames } from './join.ts';
 import type { KubeReads, Labelled } from './kube.ts';
-import { phaseIn } from './standby.ts';
+import { phaseIn } from './standby/standby.ts';
 
 /** Members whose container runs, and does not shut down. `now`: milliseconds since the epoch. */
 export function membersToAsk(cluster: ClusterName, reads: Labelled, now: number): readonly Asked[] {

@@ -1,6 +1,6 @@
 // What the container of a member does, in the words of its scheduler, kubelet or etcd. Pure.
 import { annotations } from '../../../crd/labels.ts';
-import { withoutUser } from '../../../crd/pod-security.ts';
+import { withoutUser } from '../../../crd/helpers/pod-security.ts';
 import { condition, type Pod } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { containersOf } from '../desired/container.ts';

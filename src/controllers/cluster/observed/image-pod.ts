@@ -3,7 +3,7 @@ import { annotations } from '../../../crd/labels.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { isOver, troubleOfOthers } from '../../agent-state.ts';
+import { isOver, troubleOfOthers } from '../../agent-pod/state.ts';
 import { containersOf, hasReplacedImage, writtenImage } from '../desired/container.ts';
 import { versionOfContainer } from '../desired/image-pod.ts';
 import { containerStatuses, hasEnded, stateOf, steadyWords, troubleOfOnce, whyUnscheduled } from './container.ts';

@@ -13,7 +13,7 @@ import type { ImagePodFacts } from './image-pod.ts';
 import type { Latch } from './latch.ts';
 import { notesOfOthers, orphanFacts, type Notes } from './metadata.ts';
 import type { PodFacts } from './pod.ts';
-import type { RestorePodFacts } from './restore.ts';
+import type { RestorePodFacts } from './restore/restore.ts';
 
 export interface Member {
   readonly name: string;

@@ -1,6 +1,6 @@
 // The metadata of objects of any kind. Pure.
 import { annotations } from '../../../crd/labels.ts';
-import { isReservedAnnotation, isReservedLabel } from '../../../crd/patterns.ts';
+import { isReservedAnnotation, isReservedLabel } from '../../../crd/schema/patterns.ts';
 import type { KubeObject } from '../../../kube/objects.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 

@@ -1,23 +1,23 @@
 // One observation of a cluster: everything that a decision can use. It is frozen, and it can be saved as JSON.
-import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
-import type { HistoryNote } from '../../../crd/history-note.ts';
+import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
+import type { HistoryNote } from '../../../crd/helpers/history-note.ts';
 import type { Budget, Service } from '../../../kube/objects.ts';
 import type { Settings } from '../../../process/settings.ts';
 import type { Compaction, Comparison, ListedMember, Membership } from './answer.ts';
-import type { AuthFacts, RefusedPassword, StoredNotes } from './auth.ts';
+import type { AuthFacts, RefusedPassword, StoredNotes } from './auth/auth.ts';
 import type { Certificates } from './certificates.ts';
 import type { ClassFacts, Retained } from './claim.ts';
-import type { Fence } from './fence.ts';
-import type { LoginFacts } from './login.ts';
-import type { GrantFacts, RefusedStep } from './grants.ts';
+import type { Fence } from './standby/fence.ts';
+import type { LoginFacts } from './auth/login.ts';
+import type { GrantFacts, RefusedStep } from './auth/grants.ts';
 import type { Member } from './member.ts';
 import type { PolicyFacts } from './network-policy.ts';
 import type { NodeFacts } from './node.ts';
-import type { OldObjects } from './old.ts';
+import type { OldObjects } from './standby/source-objects.ts';
 import type { Restart, Task } from './operation.ts';
-import type { RestoreAsked, RestoreSource } from './restore.ts';
+import type { RestoreAsked, RestoreSource } from './restore/restore.ts';
 import type { ScheduleFacts, VersionSnapshot } from './snapshots.ts';
-import type { StandbyFacts } from './standby.ts';
+import type { StandbyFacts } from './standby/standby.ts';
 
 export interface Observed {
   /** Milliseconds since the epoch: the only clock of a decision. */

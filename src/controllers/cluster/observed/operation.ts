@@ -1,8 +1,8 @@
 // What open EtcdOperations ask of the cluster. Pure.
-import type { CheckStatus } from '../../../crd/check.ts';
-import type { EtcdOperation, EtcdOperationSpec } from '../../../crd/etcdoperation.ts';
-import { identityOf, type OperationIdentity } from '../../../crd/operation-note.ts';
-import { cameBack } from '../../../crd/origin.ts';
+import type { CheckStatus } from '../../../crd/schema/check.ts';
+import type { EtcdOperation, EtcdOperationSpec } from '../../../crd/schema/etcdoperation.ts';
+import { identityOf, type OperationIdentity } from '../../../crd/helpers/operation-note.ts';
+import { cameBack } from '../../../crd/helpers/origin.ts';
 
 /** An open EtcdOperation: it is not over, is not being deleted, and did not come back from a backup. */
 export interface Task extends OperationIdentity {

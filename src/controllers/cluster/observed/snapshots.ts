@@ -1,6 +1,6 @@
 // The snapshots of a cluster, as their own controllers report them. Pure.
-import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/etcdsnapshot.ts';
-import type { EtcdSnapshotSchedule } from '../../../crd/etcdsnapshotschedule.ts';
+import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../../../crd/schema/etcdsnapshotschedule.ts';
 import { natureOf } from '../../../crd/reasons.ts';
 import { milliseconds } from '../../../values/time.ts';
 

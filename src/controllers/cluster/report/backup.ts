@@ -1,7 +1,7 @@
 // What the status says about `backup.history`: the note of its controller, and what that controller needs to know about the data. Pure.
 import type { Verdict } from '../../../crd/conditions.ts';
-import type { EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
-import { historyNoteMs, historyNoteName } from '../../../crd/history-note.ts';
+import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
+import { historyNoteMs, historyNoteName } from '../../../crd/helpers/history-note.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { outvoted } from '../assess/comparison.ts';

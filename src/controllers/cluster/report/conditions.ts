@@ -1,9 +1,9 @@
 // The conditions of an EtcdCluster. Ready, Reconciling and Stalled follow kstatus, which `kubectl wait`, Flux and Argo CD use. Pure.
 import { dated, type Verdict } from '../../../crd/conditions.ts';
-import type { Condition, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
+import type { Condition, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { natureOf, reasons } from '../../../crd/reasons.ts';
 import { agentNotes } from '../../../crd/validate.ts';
-import { zoneNotes } from '../../../crd/windows.ts';
+import { zoneNotes } from '../../../crd/helpers/windows.ts';
 import { extraGatesIn } from '../../../etcd/arguments.ts';
 import { canTrace } from '../../../etcd/tracing.ts';
 import { lastUntil } from '../../../values/cron.ts';
@@ -16,12 +16,12 @@ import { healthyVoters, isHealthy, presumedVoters, voterCount } from '../assess/
 import { isBehind, isOutdated, membersBehind } from '../assess/outdated.ts';
 import { hasOldGoLimit, whyNotResized } from '../assess/resize.ts';
 import { whyRestart } from '../assess/restart.ts';
-import { followAll, isCopy } from '../assess/standby.ts';
+import { followAll, isCopy } from '../assess/standby/standby.ts';
 import { pathInWords, upgradePath } from '../assess/upgrade-path.ts';
 import { volumeShortfall } from '../assess/volumes.ts';
 import { isBeingDeleted, isHibernated, specProblems } from '../assess/wanted.ts';
 import { memberArguments } from '../desired/arguments.ts';
-import { replacementOf } from '../observed/fence.ts';
+import { replacementOf } from '../observed/standby/fence.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { ScheduleFacts } from '../observed/snapshots.ts';
@@ -29,8 +29,8 @@ import type { Plan } from '../plan.ts';
 import { isOutOfReach, quorum } from '../rules/quorum/quorum.ts';
 import { withHistory } from './backup.ts';
 import { causeIn, isRefusedForLong, longestInSchema, short, type Failure } from './plan.ts';
-import { readyToSwitch } from './switch.ts';
-import { conditionsOfCopy } from './standby.ts';
+import { readyToSwitch } from './standby/switch.ts';
+import { conditionsOfCopy } from './standby/standby.ts';
 import { warningsOf } from './warnings.ts';
 
 export function conditions(o: Observed, plan: Plan, failure?: Failure): Condition[] {

@@ -4,7 +4,7 @@ import type { Reason } from '../../../crd/reasons.ts';
 import { peerPort } from '../../../etcd/arguments.ts';
 import { minorOf, minors } from '../../../etcd/versions.ts';
 import { fixOf, isVulnerable, type Vulnerability } from '../../../etcd/vulnerabilities.ts';
-import { isAuthOn, wantsAuth } from '../assess/auth.ts';
+import { isAuthOn, wantsAuth } from '../assess/auth/auth.ts';
 import { voterVersions } from '../assess/members.ts';
 import { currentTLS } from '../assess/tls.ts';
 import { wantedTLS } from '../desired/tls.ts';

@@ -1,6 +1,6 @@
 // `status.members`. Pure.
 import type { Space } from '../../../etcd/copy-space.ts';
-import type { MemberRole, MemberStatus } from '../../../crd/etcdcluster.ts';
+import type { MemberRole, MemberStatus } from '../../../crd/schema/etcdcluster.ts';
 import { bytes } from '../../../values/quantity.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';

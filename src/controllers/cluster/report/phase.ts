@@ -1,6 +1,6 @@
 // The state of a cluster in one word, which is the first phase that applies, and the progress of a rollout. Pure.
-import type { EtcdClusterStatus, Phase } from '../../../crd/etcdcluster.ts';
-import { phases } from '../../../crd/phases.ts';
+import type { EtcdClusterStatus, Phase } from '../../../crd/schema/etcdcluster.ts';
+import { phases } from '../../../crd/schema/phases.ts';
 import { natureOf } from '../../../crd/reasons.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isRaised } from '../assess/alarms.ts';
@@ -10,7 +10,7 @@ import { isHealthy, isLearner, presumedVoters } from '../assess/members.ts';
 import { newMembers } from '../assess/new-members.ts';
 import { isOutdated, isPostponed, membersBehind } from '../assess/outdated.ts';
 import { isDefragmenting } from '../assess/space.ts';
-import { isCopy } from '../assess/standby.ts';
+import { isCopy } from '../assess/standby/standby.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
 import { volumeShortfall } from '../assess/volumes.ts';
 import { isBeingDeleted, isHibernated, isPaused, wantedSize } from '../assess/wanted.ts';
@@ -18,7 +18,7 @@ import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Plan } from '../plan.ts';
 import { isRefusedForLong, type Failure } from './plan.ts';
-import { standbyStatus, stoppedMembers } from './standby.ts';
+import { standbyStatus, stoppedMembers } from './standby/standby.ts';
 
 export const phaseOf = (o: Observed, plan: Plan, failure?: Failure): Phase =>
   phases.find((phase) => (isCopy(o) ? toCopy : applies)[phase](o, plan, failure)) ?? 'Healthy';

@@ -1,7 +1,7 @@
 // The plan for people: `status.plan`, `status.history`, Events, and why an act failed. Pure.
-import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterStatus, PastPlan, PlanKind, PlanStatus } from '../../../crd/schema/etcdcluster.ts';
 import { natureOf } from '../../../crd/reasons.ts';
-import { forRefusedUser, withoutUnusable } from '../../../crd/pod-security.ts';
+import { forRefusedUser, withoutUnusable } from '../../../crd/helpers/pod-security.ts';
 import type { Told } from '../../../kube/events.ts';
 import { retrying, truncated, withFullStop } from '../../../values/sentence.ts';
 import { milliseconds, rfc3339 } from '../../../values/time.ts';

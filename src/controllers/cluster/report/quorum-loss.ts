@@ -1,5 +1,10 @@
 // What the status says about a loss of quorum, and about what followed. Pure.
-import type { BootstrapStatus, EtcdClusterStatus, QuorumLossStatus, RecoveryStatus } from '../../../crd/etcdcluster.ts';
+import type {
+  BootstrapStatus,
+  EtcdClusterStatus,
+  QuorumLossStatus,
+  RecoveryStatus,
+} from '../../../crd/schema/etcdcluster.ts';
 import { same } from '../../../values/same.ts';
 import { rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';

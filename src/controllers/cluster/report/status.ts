@@ -1,5 +1,5 @@
 // The whole status of an EtcdCluster, from an observation and its plan. Pure.
-import type { EtcdClusterStatus, StepStatus } from '../../../crd/etcdcluster.ts';
+import type { EtcdClusterStatus, StepStatus } from '../../../crd/schema/etcdcluster.ts';
 import { labels } from '../../../crd/labels.ts';
 import { tlsNames } from '../../../crd/tls-names.ts';
 import { failuresTolerated } from '../../../etcd/quorum.ts';
@@ -8,11 +8,11 @@ import { bytes, exactBytes } from '../../../values/quantity.ts';
 import { milliseconds, rfc3339 } from '../../../values/time.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { alarmsInWords } from '../assess/alarms.ts';
-import { awaitsAuth, isAuthOn } from '../assess/auth.ts';
+import { awaitsAuth, isAuthOn } from '../assess/auth/auth.ts';
 import { clusterName, isFormer, latchedClusterID, latchedVersion } from '../assess/identity.ts';
 import { answerOf, healthyVoters, leaderOf, presumedVoters, voterCount } from '../assess/members.ts';
 import { neededSpace, steadySize } from '../assess/space.ts';
-import { tenantsStatus } from '../assess/tenants.ts';
+import { tenantsStatus } from '../assess/auth/tenants.ts';
 import { currentTLS, targetTLS } from '../assess/tls.ts';
 import { lastSpecOf, nextTrial } from '../assess/trial.ts';
 import { upgradePath } from '../assess/upgrade-path.ts';
@@ -31,8 +31,8 @@ import { networkPolicyStatus } from './network-policy.ts';
 import { phaseOf, rolloutStatus } from './phase.ts';
 import { history, planStatus, type Failure } from './plan.ts';
 import { highestRaftIndex, quorumLoss, recoveriesOf } from './quorum-loss.ts';
-import { standbyStatus, statusOfCopy } from './standby.ts';
-import { switchStatus } from './switch.ts';
+import { standbyStatus, statusOfCopy } from './standby/standby.ts';
+import { switchStatus } from './standby/switch.ts';
 import { warningsOf } from './warnings.ts';
 
 export function statusOf(o: Observed, plan: Plan, failure?: Failure): EtcdClusterStatus {

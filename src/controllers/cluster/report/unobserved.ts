@@ -1,6 +1,6 @@
 // Plan and status of a cluster that the operator does not observe: it lacks a permission, or a limit of the namespace is reached. Pure.
 import { dated, type Verdict } from '../../../crd/conditions.ts';
-import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/etcdcluster.ts';
+import type { EtcdCluster, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { reasons, type Reason } from '../../../crd/reasons.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { stalled } from '../gates/rule.ts';

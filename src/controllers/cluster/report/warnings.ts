@@ -4,13 +4,13 @@ import { canJump } from '../../../etcd/restore.ts';
 import { canTrace } from '../../../etcd/tracing.ts';
 import { minors } from '../../../etcd/versions.ts';
 import { voterVersions } from '../assess/members.ts';
-import { grantWarnings } from '../gates/grants.ts';
+import { grantWarnings } from '../gates/auth/grants.ts';
 import { policyWarnings } from '../gates/network-policy.ts';
-import { lineBreaks, unusablePasswords } from '../gates/passwords.ts';
-import { formerTenants } from '../gates/tenants.ts';
+import { lineBreaks, unusablePasswords } from '../gates/auth/passwords.ts';
+import { formerTenants } from '../gates/auth/tenants.ts';
 import type { Observed } from '../observed/observed.ts';
 import { isolationWarnings } from './isolation.ts';
-import { servicesNotMoved, sourceWroteOn } from './switch.ts';
+import { servicesNotMoved, sourceWroteOn } from './standby/switch.ts';
 
 export interface Warning {
   readonly reason: Reason;

@@ -1,5 +1,5 @@
 // Steps for a CheckPerformance.
-import type { CheckNote } from '../../../crd/check.ts';
+import type { CheckNote } from '../../../crd/schema/check.ts';
 import { at, type Definitions } from './definition.ts';
 import { endpoint } from './etcd.ts';
 

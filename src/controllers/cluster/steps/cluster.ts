@@ -1,6 +1,6 @@
 // Steps on objects of our own kinds: the EtcdCluster itself, and EtcdSnapshots.
-import type { EtcdClusterStatus, RecoveryStatus, RestoreStatus } from '../../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import type { EtcdClusterStatus, RecoveryStatus, RestoreStatus } from '../../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots } from '../../../crd/kinds.ts';
 import { retentionFinalizer } from '../../../crd/labels.ts';
 import { listed } from '../../../values/sentence.ts';

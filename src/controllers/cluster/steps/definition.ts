@@ -1,5 +1,5 @@
 // What every step has: how it is executed, and its words for `explain`. Each subject (Pods, PVCs, membership, …) has a file with its steps.
-import type { AddressedOrder, FeederState } from '../../../agent/standby/feed-task.ts';
+import type { AddressedOrder, FeederState } from '../../../agent/protocol/feed-task.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
 import type { Kube } from '../../../kube/kube.ts';
 import type { KubeObject } from '../../../kube/objects.ts';

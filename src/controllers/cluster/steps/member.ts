@@ -4,7 +4,7 @@ import type { MemberTLS } from '../../../etcd/tls-arguments.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
 import { same } from '../../../values/same.ts';
 import { clusterName } from '../assess/identity.ts';
-import { wantsLogin } from '../assess/login.ts';
+import { wantsLogin } from '../assess/auth/login.ts';
 import { mediumOfNew } from '../assess/medium.ts';
 import { needsNewPod } from '../assess/outdated.ts';
 import { nextTLS, podTLS, targetTLS, tlsOfNew } from '../assess/tls.ts';

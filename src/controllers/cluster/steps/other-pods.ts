@@ -2,7 +2,7 @@
 import { isRefusal } from '../../../errors.ts';
 import { pods, type Pod } from '../../../kube/objects.ts';
 import { listed } from '../../../values/sentence.ts';
-import { createAgentPod } from '../../agent-create.ts';
+import { createAgentPod } from '../../agent-pod/create.ts';
 import { containersOf } from '../desired/container.ts';
 import { pastScheduler, pastTaints, withoutRequests } from '../desired/image-pod.ts';
 import { imagePodName, restorePodName } from '../desired/names.ts';

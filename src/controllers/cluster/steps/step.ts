@@ -1,12 +1,12 @@
 // All steps: one external write each. A new step is a new entry in the file of its subject; a new subject has two lines here.
 import type { Observed } from '../observed/observed.ts';
-import { authSteps, type AuthStep } from './auth.ts';
+import { authSteps, type AuthStep } from './auth/auth.ts';
 import { checkSteps, type CheckStep } from './check.ts';
 import { claimSteps, latchSteps, type ClaimStep, type LatchStep } from './claim.ts';
 import { clusterSteps, snapshotSteps, type ClusterStep, type SnapshotStep } from './cluster.ts';
 import type { Clients, Definitions } from './definition.ts';
 import { membershipSteps, spaceSteps, type MembershipStep, type SpaceStep } from './etcd.ts';
-import { grantSteps, type GrantStep } from './grants.ts';
+import { grantSteps, type GrantStep } from './auth/grants.ts';
 import { networkPolicySteps, type NetworkPolicyStep } from './network-policy.ts';
 import {
   budgetSteps,
@@ -19,8 +19,8 @@ import {
 import { imagePodSteps, restorePodSteps, type ImagePodStep, type RestorePodStep } from './other-pods.ts';
 import { podSteps, type PodStep } from './pod.ts';
 import { resizeSteps, type ResizeStep } from './resize.ts';
-import { standbySteps, type StandbyStep } from './standby.ts';
-import { switchSteps, type SwitchStep } from './switch.ts';
+import { standbySteps, type StandbyStep } from './standby/standby.ts';
+import { switchSteps, type SwitchStep } from './standby/switch.ts';
 import { ticketSteps, type TicketStep } from './ticket.ts';
 
 export type Step =

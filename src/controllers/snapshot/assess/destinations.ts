@@ -1,8 +1,8 @@
 // Which destinations the author of an EtcdSnapshot has chosen, and whether agents use them. Pure.
-import type { Destination } from '../../../crd/destination.ts';
-import { originOf } from '../../../crd/origin.ts';
+import type { Destination } from '../../../crd/schema/destination.ts';
+import { originOf } from '../../../crd/helpers/origin.ts';
 import { same } from '../../../values/same.ts';
-import { restrictionsOf, violationOf, type Request, type Violation } from '../../../crd/destination-policy.ts';
+import { restrictionsOf, violationOf, type Request, type Violation } from '../../../crd/helpers/destination-policy.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import { placeOf } from './state.ts';
 

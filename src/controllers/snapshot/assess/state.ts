@@ -1,7 +1,7 @@
 // Questions about an EtcdSnapshot. Pure.
-import { ownNames } from '../../../agent/names.ts';
-import { isCorrupt } from '../../../agent/wanted.ts';
-import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/etcdsnapshot.ts';
+import { ownNames } from '../../../agent/protocol/names.ts';
+import { isCorrupt } from '../../../agent/protocol/wanted.ts';
+import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../crd/schema/etcdsnapshot.ts';
 import { labels, snapshotFinalizer } from '../../../crd/labels.ts';
 import { milliseconds } from '../../../values/time.ts';
 

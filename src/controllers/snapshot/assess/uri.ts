@@ -1,5 +1,5 @@
 // The place of an object in a store, for people and their tools. Pure.
-import type { Destination } from '../../../crd/destination.ts';
+import type { Destination } from '../../../crd/schema/destination.ts';
 
 export function uriOf({ s3, gcs, azure, volumeClaim }: Destination, name: string): string {
   if (s3 !== undefined) return `s3://${s3.bucket}/${name}`;

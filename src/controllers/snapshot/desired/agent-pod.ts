@@ -1,16 +1,16 @@
 // The Pod that works for an EtcdSnapshot: the image of the operator, with a task. It has no access to the API server, and only this Pod has the
 // credentials of the store. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import { agentContainer, memberFolder, type Task } from '../../../agent/task.ts';
-import type { Destination } from '../../../crd/destination.ts';
-import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import { agentContainer, memberFolder, type Task } from '../../../agent/protocol/task.ts';
+import type { Destination } from '../../../crd/schema/destination.ts';
+import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdSnapshots } from '../../../crd/kinds.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import type { ObjectMeta, Pod, Raw } from '../../../kube/objects.ts';
 import { hash } from '../../../values/hash.ts';
-import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-container.ts';
-import { agentPod, variantsOf, type PodVariants, type Standing } from '../../agent-pod.ts';
-import type { AgentSpec } from '../../agent-spec.ts';
+import { agentContainerOf, mountsOf, secret, type Program } from '../../agent-pod/container.ts';
+import { agentPod, variantsOf, type PodVariants, type Standing } from '../../agent-pod/pod.ts';
+import type { AgentSpec } from '../../agent-pod/spec.ts';
 
 export interface AgentInput {
   readonly snapshot: EtcdSnapshot;

@@ -1,11 +1,11 @@
 // Snapshots outlive their cluster, and their deletion needs its settings. So a ConfigMap keeps these, and users can correct them there. Pure.
 // Not on the EtcdSnapshot: its author would then choose the variables and the security context of a Pod.
-import { restrictionKey, restrictionText, settingsAt } from '../../../crd/agent-settings.ts';
-import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import { restrictionKey, restrictionText, settingsAt } from '../../../crd/helpers/agent-settings.ts';
+import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../../crd/labels.ts';
-import { isReservedLabelOnClaims } from '../../../crd/patterns.ts';
+import { isReservedLabelOnClaims } from '../../../crd/schema/patterns.ts';
 import type { ConfigMap } from '../../../kube/objects.ts';
-import { agentSpecFrom, agentSpecIn, type AgentSpec } from '../../agent-spec.ts';
+import { agentSpecFrom, agentSpecIn, type AgentSpec } from '../../agent-pod/spec.ts';
 import { agentAppName } from './agent-pod.ts';
 
 export const settingsKey = 'spec.json';

@@ -1,12 +1,12 @@
 // The Pod that proves a snapshot: an agent downloads the data, etcd's own tool restores it to a temporary volume, and etcd starts with it.
 // Then the agent compares. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
-import { identitiesFolder, type CompareTask, type FetchTask } from '../../../agent/task.ts';
-import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
+import { identitiesFolder, type CompareTask, type FetchTask } from '../../../agent/protocol/task.ts';
+import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { proofCommand, proofURL, restoreCommand } from '../../../etcd/restore.ts';
 import type { Raw } from '../../../kube/objects.ts';
-import { agentContainerOf, secret } from '../../agent-container.ts';
-import { data, etcdContainer, proofContainer, temporaryVolume } from '../../agent-etcd.ts';
+import { agentContainerOf, secret } from '../../agent-pod/container.ts';
+import { data, etcdContainer, proofContainer, temporaryVolume } from '../../agent-pod/etcd.ts';
 import type { MemberSeen } from '../observed.ts';
 import { agentWork, type AgentInput } from './agent-pod.ts';
 

@@ -1,10 +1,10 @@
 // One attempt: an agent in a Pod works on a task. Taking a snapshot and deleting its data go the same way. Pure.
-import type { Answer, Task } from '../../../agent/task.ts';
-import { settingsAt } from '../../../crd/agent-settings.ts';
-import { forRefusedUser, withoutUnusable } from '../../../crd/pod-security.ts';
+import type { Answer, Task } from '../../../agent/protocol/task.ts';
+import { settingsAt } from '../../../crd/helpers/agent-settings.ts';
+import { forRefusedUser, withoutUnusable } from '../../../crd/helpers/pod-security.ts';
 import { isReason, natureOf, type Reason } from '../../../crd/reasons.ts';
 import { milliseconds, rfc3339 } from '../../../values/time.ts';
-import { isCorrected, isLate, troubleOfWait } from '../../agent-state.ts';
+import { isCorrected, isLate, troubleOfWait } from '../../agent-pod/state.ts';
 import { agentName, agentPods, type AgentInput } from '../desired/agent-pod.ts';
 import { settingsIn, settingsKey } from '../desired/kept-settings.ts';
 import type { AgentSeen, ObservedSnapshot } from '../observed.ts';

@@ -1,5 +1,5 @@
 // A complete snapshot whose data has left the store, or has come back. The controller of histories marks it. Pure.
-import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
+import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
 import { isDataMissing } from '../../../crd/labels.ts';
 import { isBeingDeleted, isComplete } from '../assess/state.ts';
 import type { DataNews } from '../progress.ts';

@@ -1,10 +1,10 @@
 // Deletes the data of a snapshot before its object, if the spec says so and nothing speaks against it. Pure.
-import type { DeletionTask } from '../../../agent/task.ts';
-import type { Destination } from '../../../crd/destination.ts';
+import type { DeletionTask } from '../../../agent/protocol/task.ts';
+import type { Destination } from '../../../crd/schema/destination.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
-import { editedWay, isSameStore, otherWay } from '../../../crd/same-store.ts';
-import { isStoredFor, type Violation } from '../../../crd/destination-policy.ts';
+import { editedWay, isSameStore, otherWay } from '../../../crd/helpers/same-store.ts';
+import { isStoredFor, type Violation } from '../../../crd/helpers/destination-policy.ts';
 import { violationIn } from '../assess/destinations.ts';
 import { attempt, beginAgent, remove, waiting, type Work } from './attempt.ts';
 import type { Keeps, ObservedSnapshot } from '../observed.ts';

@@ -1,14 +1,14 @@
 // An EtcdSnapshot that came back without its status: an agent finds its data in the store again. Pure.
 // Danger avoided: the name of an old night gets the data of today's cluster, which is often new and empty.
-import { folderOf } from '../../../agent/names.ts';
-import type { FindTask } from '../../../agent/task.ts';
-import type { Destination } from '../../../crd/destination.ts';
-import { originOf, type Origin } from '../../../crd/origin.ts';
+import { folderOf } from '../../../agent/protocol/names.ts';
+import type { FindTask } from '../../../agent/protocol/task.ts';
+import type { Destination } from '../../../crd/schema/destination.ts';
+import { originOf, type Origin } from '../../../crd/helpers/origin.ts';
 import type { Reason } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { same } from '../../../values/same.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
-import { otherWay } from '../../../crd/same-store.ts';
+import { otherWay } from '../../../crd/helpers/same-store.ts';
 import { violationIn } from '../assess/destinations.ts';
 import { limitMinutes } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';

@@ -1,9 +1,9 @@
 // Keeps the settings of the agents for the time after their cluster, until its last EtcdSnapshot is deleted. And notices their correction. Pure.
-import { restrictionKey, restrictionText } from '../../../crd/agent-settings.ts';
+import { restrictionKey, restrictionText } from '../../../crd/helpers/agent-settings.ts';
 import { annotations, labels } from '../../../crd/labels.ts';
 import { hash } from '../../../values/hash.ts';
 import { isRecord, same } from '../../../values/same.ts';
-import { agentSpecIn } from '../../agent-spec.ts';
+import { agentSpecIn } from '../../agent-pod/spec.ts';
 import { isBeingDeleted } from '../assess/state.ts';
 import { keptSettings, settingsIn } from '../desired/kept-settings.ts';
 import type { ObservedSnapshot } from '../observed.ts';

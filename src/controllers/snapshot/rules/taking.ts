@@ -1,10 +1,10 @@
 // Takes a snapshot: an agent copies the database of a healthy follower into the store. Pure.
-import { encryptedEnding, folderOf, namesOf } from '../../../agent/names.ts';
-import type { SnapshotTask } from '../../../agent/task.ts';
-import { isWanted } from '../../../agent/wanted.ts';
-import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
-import type { EtcdSnapshot } from '../../../crd/etcdsnapshot.ts';
-import { isStandby } from '../../../crd/phases.ts';
+import { encryptedEnding, folderOf, namesOf } from '../../../agent/protocol/names.ts';
+import type { SnapshotTask } from '../../../agent/protocol/task.ts';
+import { isWanted } from '../../../agent/protocol/wanted.ts';
+import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../../crd/schema/etcdsnapshot.ts';
+import { isStandby } from '../../../crd/schema/phases.ts';
 import { reasons } from '../../../crd/reasons.ts';
 import { hash } from '../../../values/hash.ts';
 import { durationMs } from '../../../values/duration.ts';

@@ -1,6 +1,6 @@
 // Proves a stored snapshot by a restore in a temporary Pod. The snapshot is complete only after that. Pure.
-import type { CompareTask } from '../../../agent/task.ts';
-import type { EtcdCluster } from '../../../crd/etcdcluster.ts';
+import type { CompareTask } from '../../../agent/protocol/task.ts';
+import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { proofURL } from '../../../etcd/restore.ts';
 import { hash } from '../../../values/hash.ts';
 import { agentPods } from '../desired/agent-pod.ts';

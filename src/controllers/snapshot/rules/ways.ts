@@ -1,5 +1,5 @@
 // Several ways can lead to the data, and only an agent finds out which one works. So the attempts take turns. Pure.
-import { editAdvice } from '../../../crd/same-store.ts';
+import { editAdvice } from '../../../crd/helpers/same-store.ts';
 import { attemptOf } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
 import type { SnapshotPlan } from '../progress.ts';

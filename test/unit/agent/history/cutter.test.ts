@@ -10,7 +10,7 @@ import {
 } from '../../../../src/agent/history/follow/transactions.ts';
 import { Cutter } from '../../../../src/agent/history/record/cutter.ts';
 import { EventSchema, InternalRaftRequestSchema } from '../../../../src/etcd/gen/stream_pb.ts';
-import { at, numbersOf } from '../../../support/histories.ts';
+import { at, numbersOf } from '../../../support/builders/histories.ts';
 
 function cutting() {
   const batches: Batch[] = [];

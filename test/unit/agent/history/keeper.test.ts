@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import type { RecordTask } from '../../../../src/agent/history/record-task.ts';
+import type { RecordTask } from '../../../../src/agent/protocol/record-task.ts';
 import { graceMs, Keeper } from '../../../../src/agent/history/record/keeper.ts';
 import { exactly, storedStateOf } from '../../../../src/agent/history/record/state.ts';
 import { Shelf } from '../../../../src/agent/history/shelf.ts';
-import { at, WrittenHistory } from '../../../support/histories.ts';
-import { task as example } from '../../../support/snapshot-task.ts';
+import { at, WrittenHistory } from '../../../support/builders/histories.ts';
+import { task as example } from '../../../support/builders/snapshot-task.ts';
 
 const hour = 3_600;
 

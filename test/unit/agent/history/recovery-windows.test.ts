@@ -2,17 +2,17 @@
 import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { Failure } from '../../../../src/agent/failure.ts';
-import { refuseUnfit } from '../../../../src/agent/find-snapshot.ts';
+import { refuseUnfit } from '../../../../src/agent/restore/find-snapshot.ts';
 import { entriesOf } from '../../../../src/agent/history/reader.ts';
-import type { HistoryState } from '../../../../src/agent/history/record-task.ts';
+import type { HistoryState } from '../../../../src/agent/protocol/record-task.ts';
 import { Shelf } from '../../../../src/agent/history/shelf.ts';
 import type { Listing, Snapshot } from '../../../../src/agent/history/stretches.ts';
 import { choose } from '../../../../src/agent/replay/choose.ts';
-import type { Target } from '../../../../src/agent/replay/replay-task.ts';
+import type { Target } from '../../../../src/agent/protocol/replay-task.ts';
 import { withUsableBase } from '../../../../src/agent/replay/usable-base.ts';
-import { allOf, at } from '../../../support/histories.ts';
-import { keepMs, minute, SimulatedBackup, type SimulatedRecorder } from '../../../support/simulated-backup.ts';
-import { task } from '../../../support/snapshot-task.ts';
+import { allOf, at } from '../../../support/builders/histories.ts';
+import { keepMs, minute, SimulatedBackup, type SimulatedRecorder } from '../../../support/loop/simulated-backup.ts';
+import { task } from '../../../support/builders/snapshot-task.ts';
 
 const kind = <K extends string>(name: K) => fc.constant(name);
 const minutes = fc.integer({ min: 1, max: 25 });

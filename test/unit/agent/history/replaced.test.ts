@@ -3,8 +3,8 @@ import { expect, test } from '@jest/globals';
 import { readSuccessor, successorInFile } from '../../../../src/agent/history/replaced.ts';
 import { Shelf } from '../../../../src/agent/history/shelf.ts';
 import { StoreError, type StoreCode } from '../../../../src/errors.ts';
-import { MemoryStore } from '../../../support/memory-store.ts';
-import { task } from '../../../support/snapshot-task.ts';
+import { MemoryStore } from '../../../support/fakes/memory-store.ts';
+import { task } from '../../../support/builders/snapshot-task.ts';
 
 const replacedBy = { clusterID: 'beef', name: 'next' };
 const file = (changes: object = {}) => JSON.stringify({ format: 1, clusterID: 'abc', replacedBy, ...changes });

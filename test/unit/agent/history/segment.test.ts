@@ -8,7 +8,7 @@ import type { Content, Entry } from '../../../../src/agent/history/entry.ts';
 import { indexIn, noHash, segmentIn, segmentName } from '../../../../src/agent/history/names.ts';
 import { entriesOf } from '../../../../src/agent/history/reader.ts';
 import { packSegment, unpackSegment } from '../../../../src/agent/history/segment.ts';
-import { allOf, at, numbersOf, WrittenHistory } from '../../../support/histories.ts';
+import { allOf, at, numbersOf, WrittenHistory } from '../../../support/builders/histories.ts';
 
 const identities = mkdtempSync(join(tmpdir(), 'identities-'));
 const identity = await generateX25519Identity();

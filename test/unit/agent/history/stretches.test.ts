@@ -3,7 +3,7 @@ import { Chain, mark } from '../../../../src/agent/history/chain.ts';
 import { voidMarker } from '../../../../src/agent/history/names.ts';
 import { overviewOf } from '../../../../src/agent/history/overview.ts';
 import { entriesOf } from '../../../../src/agent/history/reader.ts';
-import { allOf, at, WrittenHistory, WrittenPart } from '../../../support/histories.ts';
+import { allOf, at, WrittenHistory, WrittenPart } from '../../../support/builders/histories.ts';
 
 const time = (second: number) => ({ target: 'Time', time: at(second) }) as const;
 const revision = (number: number) => ({ target: 'Revision', revision: BigInt(number) }) as const;

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { readScript } from '../../../../src/plugin/move-in/shell.ts';
-import { numbersOf } from '../../../support/histories.ts';
+import { numbersOf } from '../../../support/builders/histories.ts';
 
 const pieces = [
   'a',

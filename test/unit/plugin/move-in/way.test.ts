@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { configMaps, pods } from '../../../../src/kube/objects.ts';
 import { screen } from '../../../../src/plugin/screen.ts';
-import { createCopy, statusIn, untilReason } from '../../../support/copies.ts';
-import { untilSettled } from '../../../support/loop-end.ts';
-import { at, Operator, type Ground } from '../../../support/loop.ts';
-import { askSwitch, ready } from '../../../support/ready-copy.ts';
+import { createCopy, statusIn, untilReason } from '../../../support/loop/copies.ts';
+import { untilSettled } from '../../../support/loop/loop-end.ts';
+import { at, Operator, type Ground } from '../../../support/loop/loop.ts';
+import { askSwitch, ready } from '../../../support/loop/ready-copy.ts';
 import { expectPrinted } from '../../../support/screens.ts';
-import { statefulSet } from '../../../support/switching.ts';
+import { statefulSet } from '../../../support/builders/switching.ts';
 
 /** Without the members, whose names are random. */
 async function shown(ground: Ground): Promise<string> {

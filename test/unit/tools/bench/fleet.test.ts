@@ -6,7 +6,7 @@ import { addressOf, numbered, sampleOf } from '../../../../tools/bench/fleet/lay
 import { Members } from '../../../../tools/bench/fleet/members.ts';
 import { checkShares, requestsIn, shareOf } from '../../../../tools/bench/fleet/replicas.ts';
 import { cpuSeconds, growthOf, inWords } from '../../../../tools/bench/fleet/usage.ts';
-import { FakeDisk } from '../../../support/fake-raft.ts';
+import { FakeDisk } from '../../../support/fakes/raft.ts';
 
 const etcd = createEtcd();
 afterAll(() => etcd.close());

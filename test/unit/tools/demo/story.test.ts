@@ -1,6 +1,6 @@
 // Which changes of a status the demo tells, and in which words.
 import { describe, expect, test } from '@jest/globals';
-import type { EtcdClusterStatus, PlanStatus } from '../../../../src/crd/etcdcluster.ts';
+import type { EtcdClusterStatus, PlanStatus } from '../../../../src/crd/schema/etcdcluster.ts';
 import { linesBetween, repeated } from '../../../../tools/demo/story.ts';
 
 const sinceTime = '2030-01-01T00:00:00Z';

@@ -5,8 +5,8 @@ import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { credentialsFor } from '../../../../tools/release/credentials.ts';
 import { pullManifest } from '../../../../tools/release/pull.ts';
-import { registryFiles, serveFiles } from '../../../support/file-server.ts';
-import { smallBase } from '../../../support/registry.ts';
+import { registryFiles, serveFiles } from '../../../support/environments/file-server.ts';
+import { smallBase } from '../../../support/environments/registry.ts';
 
 const { DOCKER_CONFIG: config, PATH: path } = process.env;
 let folder = '';

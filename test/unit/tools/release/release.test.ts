@@ -10,7 +10,7 @@ import { krewManifest } from '../../../../tools/release/krew.ts';
 import { parseReleaseOptions } from '../../../../tools/release/options.ts';
 import { readReference } from '../../../../tools/release/reference.ts';
 import { billOfMaterials, restricted } from '../../../../tools/release/sbom.ts';
-import { smallBase } from '../../../support/registry.ts';
+import { smallBase } from '../../../support/environments/registry.ts';
 
 const digest = `sha256:${'0'.repeat(64)}`;
 

@@ -10,8 +10,8 @@ import { platformNames } from '../../../../tools/build/plugin.ts';
 import { tar } from '../../../../tools/build/tar.ts';
 import { verifyEtcdImages } from '../../../../tools/release/etcd-images.ts';
 import { officialFile, verifyNode } from '../../../../tools/release/official-node.ts';
-import { registryFiles, serveFiles } from '../../../support/file-server.ts';
-import { smallBase } from '../../../support/registry.ts';
+import { registryFiles, serveFiles } from '../../../support/environments/file-server.ts';
+import { smallBase } from '../../../support/environments/registry.ts';
 
 describe('the default images of etcd', () => {
   const both = ['amd64', 'arm64'];

@@ -7,15 +7,15 @@ import { scenarios } from '../../../e2e/scenarios.ts';
 
 const existing = { operator: 'r/o:1', writer: 'r/w:1' };
 const contract: readonly ContractTest[] = [
-  { file: 'test/contract/chart.test.ts', level: 'core', builds: ['helm'] },
-  { file: 'test/contract/etcd-3.4.test.ts', level: 'full', builds: ['etcd-3.4'] },
+  { file: 'test/contract/packaging/chart.test.ts', level: 'core', builds: ['helm'] },
+  { file: 'test/contract/etcd/etcd-3.4.test.ts', level: 'full', builds: ['etcd-3.4'] },
 ];
 const namesOf = (found: readonly { name: string }[]) => found.map(({ name }) => name);
 
 describe('npm test', () => {
   test('takes the level core', () => {
     const { files, scenarios: chosen } = choose({}, contract);
-    expect(files).toEqual(['test/contract/chart.test.ts']);
+    expect(files).toEqual(['test/contract/packaging/chart.test.ts']);
     expect(chosen).toEqual(scenarios.filter(({ level }) => level === 'core'));
   });
 
@@ -39,7 +39,7 @@ describe('npm test', () => {
 
   test('repeats the tests of the API server on other versions, and those with @once only with --all', async () => {
     const tests = await contractTests();
-    const [crd, once] = ['test/contract/crd-changes.test.ts', 'test/contract/package.test.ts'];
+    const [crd, once] = ['test/contract/crd/crd-changes.test.ts', 'test/contract/packaging/package.test.ts'];
     const repeated = (all: boolean) => choose({ all }, tests).repeated.filter((file) => [crd, once].includes(file));
     expect([repeated(false), repeated(true)]).toEqual([[crd], [crd, once]]);
   });
@@ -50,7 +50,7 @@ describe('npm test', () => {
   });
 
   test('finds a name at any level', () => {
-    expect(choose({ only: 'etcd-3.4' }, contract).files).toEqual(['test/contract/etcd-3.4.test.ts']);
+    expect(choose({ only: 'etcd-3.4' }, contract).files).toEqual(['test/contract/etcd/etcd-3.4.test.ts']);
     expect(namesOf(choose({ only: 'create-3-7' }, contract).scenarios)).toEqual(['create-3-7']);
   });
 
@@ -130,7 +130,7 @@ describe('npm test', () => {
 
   test('needs no root on a cluster that is not ours, and lists the test of the local cluster as not run', async () => {
     const { files, notRun, localCluster } = choose({ existing, all: true }, await contractTests());
-    const file = 'test/contract/local-cluster.test.ts';
+    const file = 'test/contract/packaging/local-cluster.test.ts';
     expect([localCluster, files.includes(file), notRun.includes(file)]).toEqual([false, false, true]);
   });
 });

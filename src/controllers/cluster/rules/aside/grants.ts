@@ -1,17 +1,17 @@
 // Each EtcdUser gets a role and a user in etcd, and loses both when the object or its delegation has gone.
 // Danger avoided: access that nobody wants any more. So removals go first, and need neither notes nor a healthy spec.
 // Why the rule works beside the plan, and why the name of a role is its note: docs/decisions/0030-etcdusers.md
-import { grantsKey, grantsName, seedName, type Grant } from '../../../../crd/grants.ts';
+import { grantsKey, grantsName, seedName, type Grant } from '../../../../crd/helpers/grants.ts';
 import type { ObjectMeta } from '../../../../kube/objects.ts';
 import { same } from '../../../../values/same.ts';
 import { listedShortly, quoted } from '../../../../values/sentence.ts';
-import { authNotes } from '../../assess/auth.ts';
-import { isRemoval, isResting, viaOf, workOf, type Work } from '../../assess/grants.ts';
+import { authNotes } from '../../assess/auth/auth.ts';
+import { isRemoval, isResting, viaOf, workOf, type Work } from '../../assess/auth/grants.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
 import { actIfAny, type Rule } from '../../gates/rule.ts';
-import type { Owned } from '../../observed/grants.ts';
+import type { Owned } from '../../observed/auth/grants.ts';
 import type { Observed } from '../../observed/observed.ts';
-import type { GrantStep } from '../../steps/grants.ts';
+import type { GrantStep } from '../../steps/auth/grants.ts';
 import { targetOf } from '../../steps/step.ts';
 
 export const grants: Rule = {

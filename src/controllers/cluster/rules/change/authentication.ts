@@ -14,17 +14,17 @@ import {
   notesOf,
   wantsAuth,
   type AuthChanges,
-} from '../../assess/auth.ts';
-import { isLoginReady, needsLogin } from '../../assess/login.ts';
+} from '../../assess/auth/auth.ts';
+import { isLoginReady, needsLogin } from '../../assess/auth/login.ts';
 import { isHealthy, isVoter } from '../../assess/members.ts';
 import { membersBehind } from '../../assess/outdated.ts';
 import { currentTLS } from '../../assess/tls.ts';
 import { wantedTLS } from '../../desired/tls.ts';
-import { unusablePasswords } from '../../gates/passwords.ts';
+import { unusablePasswords } from '../../gates/auth/passwords.ts';
 import { act, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import { waitForTenants } from '../../gates/tenants.ts';
+import { waitForTenants } from '../../gates/auth/tenants.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { noteAuth, type AuthStep } from '../../steps/auth.ts';
+import { noteAuth, type AuthStep } from '../../steps/auth/auth.ts';
 
 export const authentication: Rule = {
   name: 'authentication',

@@ -1,4 +1,4 @@
-import { replaceAfterMs } from '../../../../crd/recovery.ts';
+import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { metricsPort } from '../../../../etcd/arguments.ts';
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
 import { isDisconnected, isUndecided } from '../../assess/connections.ts';

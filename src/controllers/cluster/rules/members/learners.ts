@@ -1,6 +1,6 @@
 // A learner becomes a voter when the operator has seen it caught up twice, and quorum would survive its failure.
 // etcd itself checks only a ratio: a learner that is 100,000 entries behind can pass.
-import { replaceAfterMs } from '../../../../crd/recovery.ts';
+import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { peerPort } from '../../../../etcd/arguments.ts';
 import { isConnected } from '../../assess/connections.ts';
 import { announcingMs, caughtUp, isAnnouncing } from '../../assess/down.ts';

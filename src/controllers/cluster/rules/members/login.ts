@@ -5,7 +5,7 @@ import { loginKey, tlsNames } from '../../../../crd/tls-names.ts';
 import { operatorUser, type AuthEntry } from '../../../../etcd/auth.ts';
 import { same } from '../../../../values/same.ts';
 import { withFullStop } from '../../../../values/sentence.ts';
-import { isAuthOn, isBetween34And35, notesOf } from '../../assess/auth.ts';
+import { isAuthOn, isBetween34And35, notesOf } from '../../assess/auth/auth.ts';
 import { disconnectedWithout } from '../../assess/connections.ts';
 import { clusterName, isLatched, latchedClusterID } from '../../assess/identity.ts';
 import {
@@ -15,16 +15,16 @@ import {
   isNameTaken,
   lacksCertificates,
   needsLogin,
-} from '../../assess/login.ts';
+} from '../../assess/auth/login.ts';
 import { healthyVoters, isHealthy, isOnCordonedNode, voters } from '../../assess/members.ts';
 import { currentTLS } from '../../assess/tls.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { handOverBefore } from '../../gates/handover.ts';
 import { act, actIfAny, stalled, wait, type Rule, type Verdict } from '../../gates/rule.ts';
-import type { LoginFacts } from '../../observed/login.ts';
+import type { LoginFacts } from '../../observed/auth/login.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { noteOperator, type AuthStep } from '../../steps/auth.ts';
+import { noteOperator, type AuthStep } from '../../steps/auth/auth.ts';
 import { deletePod } from '../../steps/pod.ts';
 
 export const login: Rule = {

@@ -1,5 +1,5 @@
 // The learner that is in the membership list, but has never joined. etcd accepts only one learner at a time, so it must start or leave.
-import { replaceAfterMs } from '../../../../crd/recovery.ts';
+import { replaceAfterMs } from '../../../../crd/helpers/recovery.ts';
 import { whyVolumeLost } from '../../assess/data.ts';
 import { crashesOnSpec, isStuck } from '../../assess/down.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';

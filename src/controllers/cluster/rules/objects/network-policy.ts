@@ -1,7 +1,7 @@
 // Keeps the NetworkPolicy as `spec.networkPolicy` asks. A new cluster gets no Pod without it. Any other cluster is repaired without it.
 import { clusterName } from '../../assess/identity.ts';
 import { isBeforeFirstPod, isPolicyRefused, policyDifference, wantsPolicy } from '../../assess/network-policy.ts';
-import { isSwitching } from '../../assess/standby.ts';
+import { isSwitching } from '../../assess/standby/standby.ts';
 import { policyNameOf, policyObstacle } from '../../gates/network-policy.ts';
 import { act, stalled, type Act, type Held, type Rule } from '../../gates/rule.ts';
 import { waitForOldCluster } from '../../gates/terminating.ts';

@@ -1,7 +1,7 @@
 // While a cluster is paused, the operator changes nothing and repairs nothing.
 import { annotations, isPausedByAnnotation } from '../../../../crd/labels.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
-import { isCopy } from '../../assess/standby.ts';
+import { isCopy } from '../../assess/standby/standby.ts';
 import { isHibernated, isPaused } from '../../assess/wanted.ts';
 import { kubectl, thisCluster } from '../../gates/commands.ts';
 import { wait, type Rule } from '../../gates/rule.ts';

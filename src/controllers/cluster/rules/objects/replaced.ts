@@ -6,7 +6,7 @@ import { clusterName } from '../../assess/identity.ts';
 import { isHibernated } from '../../assess/wanted.ts';
 import { kubectl, thisCluster } from '../../gates/commands.ts';
 import { stalled, type Rule } from '../../gates/rule.ts';
-import { replacementOf, storedSuccessor } from '../../observed/fence.ts';
+import { replacementOf, storedSuccessor } from '../../observed/standby/fence.ts';
 import type { Observed } from '../../observed/observed.ts';
 
 export const replaced: Rule = {

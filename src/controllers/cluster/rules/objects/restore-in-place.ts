@@ -1,11 +1,11 @@
 // An EtcdOperation of type Restore: the data of a snapshot replaces that of the cluster. The old members serve until the new data is complete.
 // Then they end, and only then the restored member starts. Their PVCs stay, and only a person deletes them.
 // Why in this order: docs/decisions/0023-restores.md
-import type { RestoreStatus } from '../../../../crd/etcdcluster.ts';
-import { isOwnRestore, noteFor } from '../../../../crd/operation-note.ts';
+import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
+import { isOwnRestore, noteFor } from '../../../../crd/helpers/operation-note.ts';
 import type { Reason } from '../../../../crd/reasons.ts';
-import type { Restore } from '../../../../crd/restore.ts';
-import { needsAuthInData } from '../../../../crd/tenants.ts';
+import type { Restore } from '../../../../crd/schema/restore.ts';
+import { needsAuthInData } from '../../../../crd/helpers/tenants.ts';
 import { olderFirst } from '../../../../etcd/upgrade-path.ts';
 import type { Pod } from '../../../../kube/objects.ts';
 import { same } from '../../../../values/same.ts';
@@ -17,10 +17,10 @@ import { isHibernated, specProblems } from '../../assess/wanted.ts';
 import { memberLabels } from '../../desired/names.ts';
 import { desiredReadingPod } from '../../desired/restore-pod.ts';
 import { notedTLS } from '../../desired/tls.ts';
-import { continueWithData } from '../../gates/continue-with-data.ts';
+import { continueWithData } from '../../gates/restore/continue-with-data.ts';
 import { firstMembersOf, type Choice } from '../../gates/new-members.ts';
-import { isOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from '../../gates/newest.ts';
-import { isSnapshotDue, lastSnapshot } from '../../gates/quorum-loss.ts';
+import { isOwnNewest, lastWritesStoredAt, possiblyAcceptsWrites } from '../../gates/restore/newest.ts';
+import { isSnapshotDue, lastSnapshot } from '../../gates/restore/quorum-loss.ts';
 import {
   doWork,
   isOfDeletedSnapshot,
@@ -30,13 +30,13 @@ import {
   waitForData,
   whatIsMissing,
   type Purpose,
-} from '../../gates/restore.ts';
+} from '../../gates/restore/restore.ts';
 import { act, actIfAny, wait, waitUntil, yielding, type Act, type Rule, type Verdict } from '../../gates/rule.ts';
 import { whyPodsStay } from '../../gates/terminating.ts';
 import { isSetAside } from '../../observed/latch.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { reachedIn, restoredIn } from '../../observed/reached.ts';
+import { reachedIn, restoredIn } from '../../observed/restore/reached.ts';
 import { deleteClaim, latchStep } from '../../steps/claim.ts';
 import type { Bootstrap } from '../../steps/cluster.ts';
 import { freshNames, makeSeparateClaim, unmakeMember } from '../../steps/member.ts';

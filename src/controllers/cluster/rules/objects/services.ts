@@ -1,6 +1,6 @@
 // The peers Service and the client Service. Members need only the peers Service. So while Kubernetes refuses the client Service, for example
 // because of a quota of load balancers, all other rules continue.
-import type { EtcdClusterSpec } from '../../../../crd/etcdcluster.ts';
+import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import type { Service } from '../../../../kube/objects.ts';
 import { listed } from '../../../../values/sentence.ts';
 import { clusterName } from '../../assess/identity.ts';

@@ -1,30 +1,30 @@
 // A switch, up to the moment when the members lead themselves: Following → Fencing → TakingOver → TakenOver, or Fencing → TakingBack → Following.
 // The phase in the status decides, and is written before the feeder gets its order. The rule `takeover` does the rest.
 // Why in this order: docs/decisions/0035-the-switch.md
-import type { SwitchState } from '../../../../agent/standby/feed-task.ts';
+import type { SwitchState } from '../../../../agent/protocol/feed-task.ts';
 import { switchFinalizer } from '../../../../crd/labels.ts';
-import { isOwnSwitch, noteFor } from '../../../../crd/operation-note.ts';
-import type { StandbyPhase } from '../../../../crd/phases.ts';
-import type { SwitchStatus } from '../../../../crd/switch.ts';
-import { switchBeginsWithinMs } from '../../../../crd/switching.ts';
+import { isOwnSwitch, noteFor } from '../../../../crd/helpers/operation-note.ts';
+import type { StandbyPhase } from '../../../../crd/schema/phases.ts';
+import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
+import { switchBeginsWithinMs } from '../../../../crd/helpers/switching.ts';
 import { withFullStop } from '../../../../values/sentence.ts';
 import { milliseconds, rfc3339 } from '../../../../values/time.ts';
 import { latchedClusterID } from '../../assess/identity.ts';
-import { copyMembers } from '../../assess/standby.ts';
-import { answeringPods, feederOn, lateRevision, openSwitch } from '../../assess/switch.ts';
+import { copyMembers } from '../../assess/standby/standby.ts';
+import { answeringPods, feederOn, lateRevision, openSwitch } from '../../assess/standby/switch.ts';
 import { acceptedTasks, finalizersOf } from '../../assess/wanted.ts';
-import { letClientsIn, moveServices, stopSource, tryTakeover } from '../../gates/clients.ts';
-import { endLateFence } from '../../gates/late-fence.ts';
-import { serviceObstacles, unpausedSource } from '../../gates/old-objects.ts';
-import { interruptions, obstaclesOf, unreadyMembers } from '../../gates/ready-to-switch.ts';
+import { letClientsIn, moveServices, stopSource, tryTakeover } from '../../gates/standby/clients.ts';
+import { endLateFence } from '../../gates/standby/late-fence.ts';
+import { serviceObstacles, unpausedSource } from '../../gates/standby/source-objects.ts';
+import { interruptions, obstaclesOf, unreadyMembers } from '../../gates/standby/ready-to-switch.ts';
 import { act, actIfAny, waitUntil, type Rule, type Verdict } from '../../gates/rule.ts';
-import { waitForFence, waitForSource, waitForTakeBack, waitForTakeover } from '../../gates/switch-waits.ts';
-import { afterLosses } from '../../gates/takeover-losses.ts';
+import { waitForFence, waitForSource, waitForTakeBack, waitForTakeover } from '../../gates/standby/switch-waits.ts';
+import { afterLosses } from '../../gates/standby/takeover-losses.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Task } from '../../observed/operation.ts';
 import { latchStep } from '../../steps/claim.ts';
 import type { Step } from '../../steps/step.ts';
-import { orderSwitch } from '../../steps/switch.ts';
+import { orderSwitch } from '../../steps/standby/switch.ts';
 
 export const switching: Rule = {
   name: 'switch',

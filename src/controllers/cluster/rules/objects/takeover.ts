@@ -1,14 +1,14 @@
 // After the members have taken over: the clients move, the old members end, and the Services stay with the members for as long as the spec
 // names them. A switch is complete only when the source is silent: it still serves old reads and renews leases.
-import type { SwitchStatus } from '../../../../crd/switch.ts';
+import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
-import { feederOn, openSwitch } from '../../assess/switch.ts';
-import { isSourceSilent, moveServices, stopSource } from '../../gates/clients.ts';
+import { feederOn, openSwitch } from '../../assess/standby/switch.ts';
+import { isSourceSilent, moveServices, stopSource } from '../../gates/standby/clients.ts';
 import { act, actIfAny, yielding, type Act, type Rule } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { targetOf, type Step } from '../../steps/step.ts';
-import { orderSwitch } from '../../steps/switch.ts';
+import { orderSwitch } from '../../steps/standby/switch.ts';
 
 export const takeover: Rule = {
   name: 'takeover',

@@ -4,16 +4,16 @@
 import { tlsNames } from '../../../../crd/tls-names.ts';
 import { operatorUser } from '../../../../etcd/auth.ts';
 import { failuresTolerated } from '../../../../etcd/quorum.ts';
-import { notesOf, wantsAuth } from '../../assess/auth.ts';
+import { notesOf, wantsAuth } from '../../assess/auth/auth.ts';
 import { clusterName, latchedClusterID } from '../../assess/identity.ts';
-import { isNameTaken, locksOut } from '../../assess/login.ts';
+import { isNameTaken, locksOut } from '../../assess/auth/login.ts';
 import { isInMemory } from '../../assess/medium.ts';
 import { answerOf, isOnCordonedNode, leaderOf, presumedVoters } from '../../assess/members.ts';
 import { kubectl } from '../../gates/commands.ts';
 import { actIfAny, stalled, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';
-import { noteOperator } from '../../steps/auth.ts';
+import { noteOperator } from '../../steps/auth/auth.ts';
 import { evictPod } from '../../steps/pod.ts';
 
 export const lockout: Rule = {

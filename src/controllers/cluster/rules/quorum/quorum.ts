@@ -2,7 +2,7 @@
 // This rule changes nothing. The rules in birth/ create the missing Pods.
 import { etcdSnapshots, group } from '../../../../crd/kinds.ts';
 import { annotations } from '../../../../crd/labels.ts';
-import type { DataLeft } from '../../../../crd/recovery.ts';
+import type { DataLeft } from '../../../../crd/helpers/recovery.ts';
 import { quorum as quorumOf } from '../../../../etcd/quorum.ts';
 import { printableJSON } from '../../../../values/printable.ts';
 import { listed, listedShortly } from '../../../../values/sentence.ts';
@@ -16,7 +16,7 @@ import { isDefragmenting } from '../../assess/space.ts';
 import { awaitsLeader, dataLeft, isLeaderless } from '../../assess/survivor.ts';
 import { fullTroublesOf } from '../../assess/troubles.ts';
 import { kubectl, thisCluster } from '../../gates/commands.ts';
-import { dueAt, lastSnapshot, newestPVC, recoverCommand, restoreCommand } from '../../gates/quorum-loss.ts';
+import { dueAt, lastSnapshot, newestPVC, recoverCommand, restoreCommand } from '../../gates/restore/quorum-loss.ts';
 import { stalled, wait, type Held, type Rule } from '../../gates/rule.ts';
 import { tlsFailure } from '../../gates/tls.ts';
 import { isSilent } from '../../observed/answer.ts';

@@ -1,12 +1,12 @@
 // So many members have lost their data that the others are no quorum. The cluster continues with what is left, as a new etcd cluster. The rule
 // `restore-in-place` then ends the old members, and the rule `restore` starts the first new one.
 // Why etcd starts on a copy: docs/decisions/0020-lost-quorum.md
-import { whyNotRecovered } from '../../../../crd/recovery.ts';
+import { whyNotRecovered } from '../../../../crd/helpers/recovery.ts';
 import { quorum } from '../../../../etcd/quorum.ts';
 import { isOnDeadNode, presumedVoters } from '../../assess/members.ts';
 import { dataLeft, isLeaderless } from '../../assess/survivor.ts';
-import { continueWithData } from '../../gates/continue-with-data.ts';
-import { decisionOf, type Decision } from '../../gates/quorum-loss.ts';
+import { continueWithData } from '../../gates/restore/continue-with-data.ts';
+import { decisionOf, type Decision } from '../../gates/restore/quorum-loss.ts';
 import type { Rule } from '../../gates/rule.ts';
 import type { Member } from '../../observed/member.ts';
 import type { Observed } from '../../observed/observed.ts';

@@ -1,6 +1,6 @@
 // Somebody has turned authentication on, and etcd does not know the operator. With https, the operator is the user root by its certificate.
 // The restarts for that need no user. Everything else waits. The rule `lockout` has the members that refuse the password of the operator.
-import { locksOut, wantsLogin } from '../../assess/login.ts';
+import { locksOut, wantsLogin } from '../../assess/auth/login.ts';
 import { namesOf, voters } from '../../assess/members.ts';
 import { wantedTLS } from '../../desired/tls.ts';
 import { kubectl, thisCluster } from '../../gates/commands.ts';

@@ -1,7 +1,7 @@
 // Ends the Pod of the leader for a CheckPerformance. The usual rules repair. A fault that is not safe in its time is left out, and the verdict
 // says so.
-import { checkIn } from '../../../../crd/check-asked.ts';
-import type { CheckNote, Fault } from '../../../../crd/check.ts';
+import { checkIn } from '../../../../crd/schema/check-asked.ts';
+import type { CheckNote, Fault } from '../../../../crd/schema/check.ts';
 import { milliseconds } from '../../../../values/time.ts';
 import { runningCheck } from '../../assess/check.ts';
 import { isInMemory } from '../../assess/medium.ts';

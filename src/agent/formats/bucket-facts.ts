@@ -1,0 +1,57 @@
+// What the small buckets of etcd say about a snapshot.
+import { fromBinary } from '@bufbuild/protobuf';
+import { AlarmMemberSchema, AlarmType } from '../../etcd/gen/rpc_pb.ts';
+import { readBucket, type Bucket } from './bbolt.ts';
+import type { Manifest } from '../protocol/task.ts';
+
+export interface BucketFacts {
+  /** Absent where the tree with all keys has its own pages. */
+  readonly lastRevision?: bigint;
+  readonly compactRevision?: bigint;
+  /** X.Y.Z. */
+  readonly storageVersion?: string;
+  readonly contains?: Manifest['contains'];
+}
+
+/** The bucket with all keys and values. The names of its entries begin with a revision. */
+export const keyBucket = 'key';
+
+export const bucketFacts = (name: string, value: Buffer): BucketFacts => readers[name]?.(readBucket(value)) ?? {};
+
+export const mergeFacts = (facts: readonly BucketFacts[]): BucketFacts => ({
+  ...Object.assign({}, ...facts),
+  contains: facts.flatMap(({ contains = [] }) => contains),
+});
+
+const readers: Readonly<Record<string, (bucket: Bucket) => BucketFacts>> = {
+  [keyBucket]({ root, entries }) {
+    return root === 0 ? { lastRevision: entries.at(-1)?.[0].readBigInt64BE(0) ?? 0n } : {};
+  },
+  meta(bucket) {
+    const [scheduled, finished] = ['scheduledCompactRev', 'finishedCompactRev'].map(
+      (name) => valueOf(bucket, name)?.readBigInt64BE(0) ?? 0n,
+    );
+    const storageVersion = valueOf(bucket, 'storageVersion')?.toString();
+    return {
+      compactRevision: latest(scheduled, finished),
+      ...(storageVersion === undefined ? {} : { storageVersion }),
+    };
+  },
+  auth: (bucket) => ({ contains: valueOf(bucket, 'authEnabled')?.[0] === 1 ? ['Auth'] : [] }),
+  cluster(bucket) {
+    const downgrade: { enabled?: boolean } = JSON.parse(valueOf(bucket, 'downgrade')?.toString() ?? '{}');
+    return { contains: downgrade.enabled === true ? ['Downgrade'] : [] };
+  },
+  alarm({ entries }) {
+    const alarms = new Set(entries.map(([key]) => fromBinary(AlarmMemberSchema, key).alarm));
+    const noSpace = alarms.has(AlarmType.NOSPACE) ? (['NoSpace'] as const) : [];
+    const corrupt = alarms.has(AlarmType.CORRUPT) ? (['Corrupt'] as const) : [];
+    return { contains: [...noSpace, ...corrupt] };
+  },
+};
+
+export const latest = (...revisions: readonly (bigint | undefined)[]): bigint =>
+  revisions.reduce<bigint>((last, each = 0n) => (each > last ? each : last), 0n);
+
+const valueOf = ({ entries }: Bucket, name: string): Buffer | undefined =>
+  entries.find(([key]) => key.toString() === name)?.[1];

@@ -1,0 +1,41 @@
+// Decrypts a stream in the format of age. No error has the words of the package: its words about a bad identity contain the identity.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Decrypter } from 'age-encryption';
+import { StoreError } from '../../errors.ts';
+import { Failure } from '../failure.ts';
+import { namesIn } from './restored-volume.ts';
+
+/** `folder` has the keys of a Secret as files, with one identity a line. */
+export async function decrypt(source: AsyncIterable<Uint8Array>, folder: string): Promise<AsyncIterable<Uint8Array>> {
+  const decrypter = new Decrypter();
+  for (const identity of await identitiesIn(folder)) add(decrypter, identity);
+  try {
+    return await decrypter.decrypt(ReadableStream.from(source));
+  } catch (error) {
+    if (error instanceof StoreError || error instanceof Failure) throw error;
+    throw new Failure('DecryptionFailed', 'No identity in the Secret decrypts the snapshot.');
+  }
+}
+
+async function identitiesIn(folder: string): Promise<readonly string[]> {
+  const names = await namesIn(folder);
+  // Kubernetes mounts a Secret with hidden entries beside its keys.
+  const keys = names.filter((name) => !name.startsWith('.'));
+  const texts = await Promise.all(keys.map((name) => readFile(join(folder, name), 'utf8')));
+  const lines = texts.flatMap((text) => text.split('\n')).map((line) => line.trim());
+  const identities = lines.filter((line) => line !== '' && !line.startsWith('#'));
+  if (identities.length > 0) return identities;
+  throw new Failure(
+    'DecryptionFailed',
+    'The snapshot is encrypted, and the Secret with its key is not named, missing or empty. Set `decryptionSecret` to a Secret with the private key.',
+  );
+}
+
+function add(decrypter: Decrypter, identity: string): void {
+  try {
+    decrypter.addIdentity(identity);
+  } catch {
+    throw new Failure('DecryptionFailed', 'The Secret has a line that is no identity of age.');
+  }
+}

@@ -1,0 +1,70 @@
+// Encrypts a stream in the format of age: the `age` command decrypts it. The package writes the header, with the key for each recipient.
+// node:crypto encrypts the content, because that is faster.
+import { createCipheriv, hkdfSync, randomBytes } from 'node:crypto';
+import { Encrypter } from 'age-encryption';
+import { Failure } from '../failure.ts';
+import { shorten } from '../protocol/wanted.ts';
+
+const chunkSize = 64 * 1024;
+
+export async function* encrypt(
+  source: AsyncIterable<Uint8Array>,
+  recipients: readonly string[],
+): AsyncGenerator<Buffer> {
+  const { header, fileKey } = await begin(recipients);
+  const nonce = randomBytes(16);
+  yield Buffer.concat([header, nonce]);
+  const key = Buffer.from(hkdfSync('sha256', fileKey, nonce, 'payload', 32));
+  let number = 0;
+  let held: Uint8Array[] = [];
+  let length = 0;
+  for await (const piece of source) {
+    held.push(piece);
+    length += piece.length;
+    // The last chunk is marked, so a full chunk waits until more bytes come.
+    if (length <= chunkSize) continue;
+    let rest = Buffer.concat(held);
+    for (; rest.length > chunkSize; rest = rest.subarray(chunkSize)) {
+      yield seal(key, number, false, rest.subarray(0, chunkSize));
+      number += 1;
+    }
+    held = [rest];
+    length = rest.length;
+  }
+  yield seal(key, number, true, Buffer.concat(held));
+}
+
+/** The package keeps the key of the file to itself, but hands it to each recipient. So one of the recipients is our own. */
+async function begin(
+  recipients: readonly string[],
+): Promise<{ readonly header: Uint8Array; readonly fileKey: Uint8Array }> {
+  const encrypter = new Encrypter();
+  for (const recipient of recipients) add(encrypter, recipient);
+  let fileKey = new Uint8Array();
+  encrypter.addRecipient({
+    wrapFileKey(key) {
+      fileKey = key.slice();
+      return [];
+    },
+  });
+  const empty = await encrypter.encrypt(new Uint8Array());
+  // After the header, an empty file has a nonce and the tag of an empty chunk: 16 bytes each.
+  return { header: empty.subarray(0, -32), fileKey };
+}
+
+/** The CRD knows only the form of a key. A letter too few or a wrong one is noticed here. */
+function add(encrypter: Encrypter, recipient: string): void {
+  try {
+    encrypter.addRecipient(recipient);
+  } catch (error) {
+    throw new Failure('InvalidRecipient', `${shorten(recipient)} is no public key of age.`, { cause: error });
+  }
+}
+
+function seal(key: Buffer, number: number, isLast: boolean, chunk: Uint8Array): Buffer {
+  const nonce = Buffer.alloc(12);
+  nonce.writeUIntBE(number, 5, 6);
+  nonce[11] = isLast ? 1 : 0;
+  const cipher = createCipheriv('chacha20-poly1305', key, nonce, { authTagLength: 16 });
+  return Buffer.concat([cipher.update(chunk), cipher.final(), cipher.getAuthTag()]);
+}

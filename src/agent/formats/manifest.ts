@@ -1,0 +1,78 @@
+// Reads and writes manifests. What a store has under such a name can be anything: cut short, edited, or replaced by another file.
+import { StoreError } from '../../errors.ts';
+import type { Store } from '../../stores/store.ts';
+import { jsonIn } from '../../values/json.ts';
+import { Failure } from '../failure.ts';
+import type { Manifest } from '../protocol/task.ts';
+
+export interface Found {
+  readonly manifest: Manifest;
+  readonly manifestName: string;
+}
+
+export const writeManifest = (name: string, manifest: Manifest, store: Store): Promise<void> =>
+  store.write(name, piecesOf(JSON.stringify(manifest, undefined, 2)));
+
+async function* piecesOf(text: string): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(text);
+}
+
+/** Throws a Failure if the store has no manifest of format 1 with this name. `listedSize` tells a damaged object from the page of a proxy. */
+export async function readManifest(name: string, store: Store, listedSize?: number): Promise<Manifest> {
+  const content = await beginningOf(store.read(name)).catch((error: unknown) => {
+    if (!(error instanceof StoreError) || error.code !== 'NotFound') throw error;
+    throw new Failure('SnapshotNotFound', `The store has no manifest ${name}.`, { cause: error });
+  });
+  const value = jsonIn(new TextDecoder().decode(content));
+  if (isManifest(value)) return value;
+  if (listedSize !== undefined && Math.min(listedSize, mostBytes) !== Math.min(content.length, mostBytes)) {
+    const words = `A manifest of ${listedSize} bytes came with ${content.length}. Check whether a proxy answers in its place`;
+    throw new StoreError('Unreachable', words);
+  }
+  throw Object(value).format > 1
+    ? new Failure('SnapshotTooNew', `A newer operator has written ${name}. Upgrade this operator first.`)
+    : new Failure('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
+}
+
+/** Undefined: the manifest is damaged, so this is no snapshot. An error: this is possibly a good snapshot. A proxy can also say 404. */
+export async function tryManifest(
+  name: string,
+  store: Store,
+  listedSize?: number,
+): Promise<Manifest | StoreError | Failure | undefined> {
+  try {
+    return await readManifest(name, store, listedSize);
+  } catch (error) {
+    if (error instanceof StoreError) return error;
+    if (error instanceof Failure) return error.reason === 'SnapshotDamaged' ? undefined : error;
+    throw error;
+  }
+}
+
+/** A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
+const mostBytes = 256 * 1024;
+
+export async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<Buffer> {
+  const pieces: Uint8Array[] = [];
+  let size = 0;
+  for await (const piece of object) {
+    pieces.push(piece);
+    size += piece.length;
+    if (size > mostBytes) break;
+  }
+  return Buffer.concat(pieces);
+}
+
+/** Checks the fields that a restore needs. */
+function isManifest(value: unknown): value is Manifest {
+  const { format, cluster, etcdVersion, revision, contains, database, object } = Object(value);
+  const { name, size, compression, recipients } = Object(object);
+  const texts = [Object(cluster).id, etcdVersion, revision, Object(database).sha256, name, compression];
+  return (
+    format === 1 &&
+    texts.every((text) => typeof text === 'string') &&
+    /^\d+$/.test(revision) &&
+    [Object(database).size, size].every(Number.isSafeInteger) &&
+    [contains, recipients].every(Array.isArray)
+  );
+}

@@ -1,0 +1,49 @@
+// What a restore has left on the volume of the member. The folder of the restore tells how far it is:
+// - The manifest beside the download: the download is complete.
+// - Only the manifest: the data was moved to the data directory, so the restore is done.
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Failure } from '../failure.ts';
+import type { Answer, RestoredVolume } from '../protocol/task.ts';
+
+/** Where the data comes from. */
+export type Source = Pick<Extract<Answer, { ok: true }>, 'manifest' | 'manifestName' | 'lastEntry' | 'reached'>;
+
+const manifestFile = 'manifest.json';
+
+/** The answer if an earlier Pod has restored the data. Throws if the member has other data. */
+export async function restoredBefore({ folder, dataDir }: RestoredVolume): Promise<Answer | undefined> {
+  if ((await namesIn(dataDir)).length === 0) return undefined;
+  const names = await namesIn(folder);
+  if (names.length === 1 && names[0] === manifestFile) return { ok: true, isRestored: true, ...(await noted(folder)) };
+  throw new Failure('VolumeInUse', `The volume has other data in ${dataDir}. The operator does not replace it.`);
+}
+
+export const noteSource = ({ folder }: RestoredVolume, source: Source): Promise<void> =>
+  writeFile(join(folder, manifestFile), JSON.stringify(source));
+
+export const noted = async (folder: string): Promise<Source> =>
+  JSON.parse(await readFile(join(folder, manifestFile), 'utf8'));
+
+/** Nothing if the folder does not exist. */
+export async function namesIn(folder: string): Promise<readonly string[]> {
+  try {
+    return await readdir(folder);
+  } catch (error) {
+    if (Object(error).code === 'ENOENT') return [];
+    throw error;
+  }
+}
+
+/** Writes to the volume. Throws a Failure if the volume has no room. */
+export async function withRoom(write: Promise<unknown>, what: string): Promise<void> {
+  try {
+    await write;
+  } catch (error) {
+    throw fullDisk.has(Object(error).code)
+      ? new Failure('VolumeTooSmall', `The volume has no room for ${what}.`, { cause: error })
+      : error;
+  }
+}
+
+const fullDisk: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);

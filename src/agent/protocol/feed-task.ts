@@ -1,0 +1,271 @@
+// What the operator asks of the feeder of a copy, and what the feeder answers. The feeder runs until its Pod is stopped. It ends by itself for
+// no trouble, and names the trouble in its state. Times are RFC 3339, revisions and terms are decimal digits, IDs are hexadecimal.
+import type { RestoredVolume } from './task.ts';
+import type { Space } from '../../etcd/copy-space.ts';
+
+/** For the operator and the restore Pods. Both sides know each other by the key. */
+export const feederPort = 2390;
+
+/** The folders of the Pod. A Secret that is missing must not keep the Pod from starting: the feeder names it, and reads it when it comes. */
+export const feederFolders = {
+  /** Has the file `feederKeyFile`. Also in a restore Pod. */
+  key: '/run/etcd-operator/feeder',
+  /** Has the file `sourcePasswordFile`. */
+  password: '/run/etcd-operator/source-password',
+  /** ca.crt, and tls.crt with tls.key. Without the first, public CAs count. Without the others, the feeder shows no certificate. */
+  sourceTLS: '/run/etcd-operator/source-tls',
+  /** The certificate of the votes, as server and as client: tls.crt, tls.key and ca.crt. Only read if the peer URLs have https. */
+  peer: '/run/etcd-operator/peer',
+  /** Writable, for one snapshot and the writes that the copy does not have yet. A restart needs nothing of it. */
+  work: '/run/etcd-operator/work',
+} as const;
+
+/** A long random text. */
+export const feederKeyFile = 'key';
+export const sourcePasswordFile = 'password';
+
+/** Nothing here changes when the copy begins again: orders name the members. */
+export interface FeedTask {
+  readonly kind: 'Feed';
+  /** Higher than that of each earlier feeder of this EtcdCluster. */
+  readonly number: number;
+  readonly source: {
+    /** One URL can lead to several members. If none leads to the source any more, the feeder tries the members that it has seen. */
+    readonly urls: readonly string[];
+    /** Present if the spec names a Secret with a password. */
+    readonly username?: string;
+    /** The spec names a Secret for TLS. */
+    readonly hasTLS?: true;
+  };
+  /** All DNS names of the Services whose clients move. */
+  readonly clientNames?: readonly string[];
+  /** Where the feeder listens. Default: at all its addresses. */
+  readonly host?: string;
+}
+
+/** Downloads the base from the feeder, in place of the task Fetch. The command of etcd follows, without a jump, and then Finish with `Keep`. */
+export interface FetchBaseTask extends RestoredVolume {
+  readonly kind: 'FetchBase';
+  /** The name of the feeder's Service, which has `feederPort`. */
+  readonly host: string;
+  /** `Base.id`. A feeder that has another base, or none, answers SnapshotNotFound. Make it a part of the cluster token: bases then never mix. */
+  readonly base: string;
+  /** As in the task Fetch. */
+  readonly version: string;
+  readonly quota: number;
+  readonly acceptsAuth: boolean;
+}
+
+/** What the operator has last seen of the source. A source with another ID, or with less, is possibly not the one that the copy is of. */
+export interface Origin {
+  readonly clusterID: string;
+  readonly revision: string;
+  readonly term: string;
+}
+
+/** The members that were restored from one base. Send it when all of them have their data. */
+export interface FedCopy {
+  /** `Base.id`. */
+  readonly base: string;
+  readonly origin: Origin;
+  readonly members: readonly {
+    readonly name: string;
+    readonly peerURL: string;
+    /** Data with authentication needs https. The feeder shows the certificate in `memberFolder`, or logs in as at the source. */
+    readonly clientURL: string;
+  }[];
+  /** Only for TakeOver, and only for a feeder that has had no order: the peer URLs of members without data. `members` lacks them. */
+  readonly lostURLs?: readonly string[];
+  /** The peer URLs of the feeder, one for each member. The feeder listens on their ports. */
+  readonly votes: readonly string[];
+  /** The name in the certificate of the client port. Default: the host of each `clientURL`. */
+  readonly serverName?: string;
+  /** With https between peers: the name in the certificate of each peer. */
+  readonly peerName?: string;
+}
+
+interface OfSwitch {
+  /** Identifies the attempt: no two switches of a copy have the same text. The fence is bound to it. */
+  readonly operation: string;
+  /** The cluster ID of the copy. */
+  readonly clusterID: string;
+  /** So a new feeder needs no other order first. */
+  readonly copy: FedCopy;
+  /** `answering` before the fence. A new feeder finds the source only there once its Service has dropped the members, or leads to the copy. */
+  readonly answered?: readonly Pick<Answering, 'address' | 'url'>[];
+}
+
+/** Each order can be repeated. A new feeder does nothing but look at the source until it gets one. */
+export type Order =
+  /** Takes a base, unless the feeder has or feeds one other than `instead`. With `origin`, only of a source that continues it. */
+  | { readonly kind: 'Begin'; readonly instead?: string; readonly origin?: Origin }
+  | { readonly kind: 'Follow'; readonly copy: FedCopy }
+  /** Stops writes at the source, copies the rest, and compares. Ends in the phase Equal or Failed. Expires 10 s after its last repetition. */
+  | (OfSwitch & { readonly kind: 'Fence' })
+  /** Only after the status says TakingOver. `revision`: of the phase Equal. Works without the source. Afterwards, it is the only order. */
+  | (OfSwitch & { readonly kind: 'TakeOver'; readonly revision: string })
+  /** Only after the status says TakingBack. Works without the members. */
+  | (OfSwitch & { readonly kind: 'TakeBack' })
+  /** Ends what a late call of an attempt that was taken back has raised. `alarms`: from `corruptAlarms`, so a later fence is not among them. */
+  | { readonly kind: 'EndFence'; readonly clusterID: string; readonly alarms: readonly string[] };
+
+/**
+ * `run` and `stateTime`: from the state that led to the order. So an order that is late does nothing at a later feeder, and the time on its way
+ * counts for its expiry. Earlier releases send no time.
+ */
+export type AddressedOrder = Order & { readonly run: string; readonly stateTime?: string };
+
+/** The answer to the question and to each order. An order of a switch is answered when it is done, or after 2 s. */
+export interface FeederState {
+  /** As in the task. */
+  readonly number: number;
+  /** Another one after each start of the process. */
+  readonly run: string;
+  /** By the clock of the feeder, as all times here. */
+  readonly time: string;
+  /** Only in the answer to an order that had no effect. */
+  readonly refused?: 'OtherRun' | 'OldBase' | 'TakenBack' | 'TakingOver' | 'Fenced';
+  /** From the last look that had an answer. There is a look each second. */
+  readonly source?: SourceState;
+  /** Who answers now with the cluster ID of the source, behind its URLs and those of its members. Absent until an order has said which source is meant. */
+  readonly answering?: readonly Answering[];
+  /** After Begin, until the members follow. */
+  readonly base?: Base | { readonly progressPercent: number };
+  /** After an order with a copy. */
+  readonly copy?: CopyState;
+  /** The feeder feeds nothing. */
+  readonly halt?: { readonly cause: BeginAgain | AskPerson; readonly message: string };
+  /** The feeder tries again by itself. */
+  readonly trouble?: { readonly cause: FeedTrouble; readonly message: string };
+  /** The last one that this run has had an order for. */
+  readonly switch?: SwitchState;
+}
+
+export interface SourceState extends Origin {
+  readonly time: string;
+  /** X.Y.Z of the member that has answered. */
+  readonly version: string;
+  /** Bytes. */
+  readonly size: number;
+  /** Bytes. Absent if the source has none, or does not show it. */
+  readonly quota?: number;
+  /** What the source shows only over HTTP, which its client port does not serve. Absent in earlier releases. */
+  readonly unchecked?: readonly ('V2Keys' | 'Quota')[];
+  readonly hasAuth: boolean;
+  /** A voter has a version that checks no admin rights behind a fence, or does not answer. Comes with `findings`. */
+  readonly skipsRightsBehindFence?: true;
+  /** All URLs have http, and the feeder sends a password. */
+  readonly isPasswordPlain?: true;
+  /** Those that belong to no fence. */
+  readonly alarms: readonly ('NoSpace' | 'Corrupt')[];
+  /** The IDs in all alarms CORRUPT, also in those of fences. Absent in earlier releases. */
+  readonly corruptAlarms?: readonly string[];
+  /** The cluster IDs in the roles of fences. */
+  readonly fencedFor: readonly string[];
+  readonly members: readonly { readonly id: string; readonly name: string; readonly clientURLs: readonly string[] }[];
+  /** Absent until the feeder has looked, which it does when the members follow. */
+  readonly findings?: readonly Finding[];
+}
+
+/** An obstacle to a switch that only the feeder can see. */
+export interface Finding {
+  readonly cause: 'HasV2Keys' | 'CopyNotTrusted' | 'ClientRefused' | 'NameMissing' | 'MembersDiffer' | 'CheckFailed';
+  readonly message: string;
+}
+
+export interface Answering {
+  /** An IP address. */
+  readonly address: string;
+  readonly url: string;
+  readonly memberID: string;
+}
+
+export interface Base {
+  /** 16 hexadecimal digits. Each snapshot has another one. */
+  readonly id: string;
+  /** With the revision inside the snapshot. */
+  readonly origin: Origin;
+  /** Bytes. */
+  readonly size: number;
+  readonly hasAuth: boolean;
+}
+
+export interface CopyState {
+  /** `Base.id`. */
+  readonly base: string;
+  /** Absent until a member has answered. */
+  readonly clusterID?: string;
+  /** All but `name`: absent while the member does not follow. Earlier releases report no `space`. */
+  readonly members: readonly {
+    readonly name: string;
+    readonly id?: string;
+    readonly revision?: string;
+    readonly space?: Space;
+  }[];
+  /** Why the last attempt to defragment the members has failed. */
+  readonly defragmentationFailure?: string;
+  /** All members have applied it. Absent until they follow, and were compared. */
+  readonly revision?: string;
+  /** The copy has all writes that the source had acknowledged before. It is behind by `time` minus this. */
+  readonly completeTime?: string;
+  /** When all members last had the hash of the source. */
+  readonly compared?: { readonly revision: string; readonly time: string };
+  /** The members have the users, roles and passwords that the source had at the last look. */
+  readonly hasUsers: boolean;
+}
+
+/** A new base helps. */
+export type BeginAgain =
+  | 'Compacted' // the source has forgotten revisions that the copy does not have
+  | 'RevisionSkipped' // the source has left out a revision
+  | 'CopyDiffers' // the members differ from each other, or a write has led to another revision than at the source
+  | 'PasswordChanged'; // only a base brings it to members with etcd 3.4, or to members that refuse the feeder's new one
+
+/** The copy is possibly the last one of its data. The feeder goes on when the source continues the copy again. */
+export type AskPerson = 'OtherCluster' | 'LowerRevision' | 'LowerTerm' | 'OtherHistory'; // at the same revision, the source has other data than all members
+
+export type FeedTrouble =
+  // `urls`
+  | 'NameUnknown' // DNS does not know the host
+  | 'SourceUnreachable' // nothing listens, or nothing answers
+  | 'SourceHasNoLeader'
+  | 'NotEtcd' // another program answers, or the peer port
+  | 'NeedsHTTPS' // the URL has http, and the port speaks TLS
+  | 'NeedsHTTP'
+  | 'SourceTooOld' // before 3.4
+  | 'SeveralClusters' // the URLs lead to different cluster IDs
+  | 'NameNotInCertificate'
+  // `tlsSecret`
+  | 'TLSSecretUnusable' // missing, or no PEM, or a key of another certificate
+  | 'SourceNotTrusted' // no CA of the Secret has issued the certificate of the source, or that has expired
+  | 'CertificateRefused' // the source wants a certificate, or another one
+  // `username` and `passwordSecret`
+  | 'PasswordMissing' // the source asks for a user, and there is no Secret, no such key, or an empty one
+  | 'LoginRefused' // a wrong password, or a user without the role root
+  | 'PermissionDenied' // the user in the certificate lacks the role root
+  | 'UsersUnchecked' // users have changed while the source checked no rights
+  | 'SourceRefused' // any other answer
+  // The copy
+  | 'MembersUnreachable'
+  | 'CopyNeedsTLS' // the source has turned authentication on, and the members have no https
+  | 'DiskFull'; // of the feeder
+
+export interface SwitchState {
+  readonly operation: string;
+  /** After Failed, the source can be fenced: only TakeBack ends that. */
+  readonly phase: 'Fencing' | 'Equal' | 'Failed' | 'TakingOver' | 'TakenOver' | 'TakingBack' | 'TakenBack';
+  /** From Equal on: the last revision of the source that the copy has. A higher one in `source` was written there later. */
+  readonly revision?: string;
+  /** With Failed. With TakenOver: why the feeder cannot keep the fence. In other phases: why the last attempt has failed. */
+  readonly failure?: { readonly cause: SwitchFailure; readonly message: string };
+  /** How often somebody has ended the alarm, and the feeder has raised it again. */
+  readonly raisedAgain: number;
+}
+
+export type SwitchFailure =
+  | 'NotFollowing' // `halt` or `trouble` says why
+  | 'SourceHasAlarm' // of others
+  | 'SourceFailed'
+  | 'MembersFailed'
+  | 'DataDiffers'
+  | 'UsersDiffer';

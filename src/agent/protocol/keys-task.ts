@@ -1,0 +1,40 @@
+// What the operator asks of an agent that reads single keys in a history. Times are RFC 3339, IDs are hexadecimal.
+import type { Destination } from '../../crd/schema/destination.ts';
+import type { RecordTask } from './record-task.ts';
+import type { Target } from './replay-task.ts';
+
+/** Only the histories of these cluster IDs count: another EtcdCluster can have had the same name. */
+export interface OfHistory extends Pick<RecordTask, 'cluster' | 'earlierIDs'> {
+  readonly destination: Destination;
+  /** When somebody asked. */
+  readonly askedTime: string;
+  /** How long the recorder usually needs to store a write, in milliseconds. */
+  readonly delayMs: number;
+}
+
+/** Compares the keys of a moment with those of the running cluster. */
+export interface RestoreKeysTask extends OfHistory, Pick<RecordTask, 'endpoints'> {
+  readonly kind: 'RestoreKeys';
+  readonly keys: { readonly prefix: string } | { readonly key: string };
+  readonly moment: Exclude<Target, { readonly target: 'Newest' }>;
+  readonly overwrite: boolean;
+  /** Absent: the agent writes nothing. Otherwise it writes only keys that nobody has written or deleted after this revision. */
+  readonly previewRevision?: number;
+  /** IDs of members that have other data than most voters. */
+  readonly shunned: readonly string[];
+  /** The database quota of the members, in bytes. */
+  readonly quota: number;
+  /** For the base and the keys of the moment. Its parent is an empty volume. */
+  readonly folder: string;
+}
+
+/** Lists the newest changes of one key. */
+export interface ListChangesTask extends OfHistory {
+  readonly kind: 'ListChanges';
+  readonly key: string;
+  /** Later changes do not count. */
+  readonly time?: string;
+  readonly revision?: number;
+}
+
+export type KeysTask = RestoreKeysTask | ListChangesTask;

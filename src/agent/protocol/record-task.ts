@@ -1,0 +1,115 @@
+// What the operator asks of the recorder, and what the recorder says about the history. The recorder runs until its Pod is stopped. It ends
+// by itself for no trouble, but names the trouble in its next line. Times are RFC 3339, revisions are decimal digits, IDs are hexadecimal.
+import type { Destination } from '../../crd/schema/destination.ts';
+import type { Successor } from '../../crd/helpers/replacement.ts';
+
+/** Nothing here changes when members come and go. */
+export interface RecordTask {
+  readonly kind: 'Record';
+  readonly cluster: {
+    readonly namespace: string;
+    readonly name: string;
+    /** The cluster ID of etcd. The recorder follows no other cluster. */
+    readonly id: string;
+  };
+  /** The cluster IDs that this EtcdCluster had before its restores. The recorder reports and deletes only under these, and under `cluster.id`. */
+  readonly earlierIDs: readonly string[];
+  /**
+   * Client URLs that lead to any member, such as that of the Service. The recorder finds the members in etcd's own list.
+   * With https, it reads the certificate in `memberFolder` for each connection.
+   */
+  readonly endpoints: readonly string[];
+  readonly destination: Destination;
+  /** Public keys of age. Empty: no encryption. */
+  readonly recipients: readonly string[];
+  /**
+   * A long random text that is never in the store: the UID of the EtcdCluster. Without it, the digest in the name of a segment confirms no
+   * guess of a value. With another one, a new part begins.
+   */
+  readonly salt: string;
+  readonly intervalMs: number;
+  readonly keepMs: number;
+  /** Members that were found to have other data than most voters. The store keeps this, so a later task can leave them out. */
+  readonly divergent: readonly Divergent[];
+  /** Another cluster has taken over from `cluster.id`. The recorder leaves that in the store. */
+  readonly replacedBy?: Successor;
+}
+
+export interface Divergent {
+  readonly id: string;
+  readonly name: string;
+  /** The last revision at which its hash was equal to that of the others. "0": there was none. */
+  readonly equalRevision: string;
+}
+
+/** A line of the log, every 5 s. Each line has the whole state, unless it lacks `completeTime`: then only `trouble` is known. */
+export interface HistoryLine {
+  readonly history: HistoryState;
+}
+
+export interface HistoryState {
+  /** When the recorder wrote this line. */
+  readonly time: string;
+  /** A restore is possible to any time between these two, except in an interruption. Both are absent until there is a base. */
+  readonly from?: string;
+  readonly until?: string;
+  /** The store has all writes that were acknowledged before. The delay is `time` minus this. Absent until the recorder has read the store. */
+  readonly completeTime?: string;
+  /** The last one in the store. */
+  readonly revision?: string;
+  /** The newest 16, the oldest first. The last one has no `until` while the recorder waits for a base. */
+  readonly interruptions: readonly Interruption[];
+  /** The newest 16. The recorder was more than 5 s behind, or its clock was wrong. So a restore to a moment in such a span needs a revision. */
+  readonly late: readonly { readonly from: string; readonly until: string }[];
+  /** The newest 16 spans that only a newer minor version of etcd can restore, such as `3.6`. Absent without a downgrade. */
+  readonly newerVersions?: readonly { readonly from: string; readonly until: string; readonly version: string }[];
+  /** Which snapshots of the cluster's folder have their data. Absent from a recorder of an earlier release. */
+  readonly storedSnapshots?: StoredSnapshots;
+  /** Of all segments. */
+  readonly bytes: number;
+  /** The name of the manifest of the snapshot where `from` begins, or began in the last hour. No retention is allowed to delete it, and older bases are not needed. */
+  readonly oldestBase?: string;
+  /** The base of the newest moment. Absent while the newest writes have none. */
+  readonly newestBase?: {
+    readonly manifest: string;
+    readonly time: string;
+    /** What a restore of the newest moment has to replay. `bytes`: compressed. */
+    readonly transactions: number;
+    readonly bytes: number;
+  };
+  /** The newest writes cannot be restored without a snapshot that begins after this time. Absent: they have a base. */
+  readonly needsBaseSince?: string;
+  /** The store says that this cluster has taken over. The recorder stops the writes of its own. */
+  readonly replacedBy?: Successor;
+  readonly trouble?: { readonly reason: Trouble; readonly message: string };
+}
+
+export interface StoredSnapshots {
+  /** When the list began. */
+  readonly time: string;
+  /** As `snapshotID` gives them. */
+  readonly ids: readonly string[];
+}
+
+export interface Interruption {
+  /** The nearest moments that can be restored. */
+  readonly from: string;
+  readonly until?: string;
+  readonly cause: Cause;
+}
+
+export type Cause =
+  | 'NewCluster' // the cluster has another ID, as after a restore
+  | 'Compacted' // etcd had forgotten revisions before the recorder read them
+  | 'Diverged' // the cluster has a lower revision or another last transaction than the store: its volumes went back in time
+  | 'RevisionSkipped' // etcd has left out a revision
+  | 'MemberDiverged' // the member that the recorder followed had other data than most voters
+  | 'Overlap' // two clusters, or two copies of one, were recorded at the same time
+  | 'SegmentMissing'; // somebody has deleted objects in the store
+
+export type Trouble =
+  | 'SourceUnreachable' // no member answers, or none has a leader
+  | 'SourceRefused' // etcd does not accept the certificate or the user, or another cluster answers
+  | 'StoreUnreachable'
+  | 'StoreRefused' // also if only the deletion of old segments is refused
+  | 'InvalidRecipient';

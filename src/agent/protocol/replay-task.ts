@@ -1,0 +1,45 @@
+// What the operator asks of a restore to a moment, and what it hears back. Times are RFC 3339, revisions are decimal digits.
+import type { Destination } from '../../crd/schema/destination.ts';
+import type { RestoredVolume } from './task.ts';
+
+export type Target =
+  | { readonly target: 'Newest' }
+  | { readonly target: 'Time'; readonly time: string }
+  | { readonly target: 'Revision'; readonly revision: string };
+
+/** A part of the task Fetch. Its `manifest` or `cluster` then names the history, and the agent chooses the base. */
+export type Replay = Target & {
+  /** A folder for the etcd that replays, on the volume of the member. */
+  readonly copy: string;
+  /** The manifest only shows the folder. Otherwise the history must be that of the etcd cluster in the manifest. */
+  readonly ofAnyCluster?: true;
+  /** Nobody is there to decide. So the restore brings what it can, at least a snapshot, and the answer has a warning. */
+  readonly orLess?: true;
+  /** When somebody asked to replace data. A later moment is a mistake, and must not replace the data when it has come. */
+  readonly askedTime?: string;
+  /** With the target Newest: a trial, whose result nobody gets. It replays at least this long a time, if the history has that much. */
+  readonly trialMs?: number;
+};
+
+/** Between the commands `prepareCommand` and `restoreCommand`: replaces the download by the data of the moment. */
+export interface ReplayTask extends RestoredVolume {
+  readonly kind: 'Replay';
+  readonly destination: Destination;
+  /** As in the task Fetch. */
+  readonly copy: string;
+  readonly quota: number;
+  readonly acceptsAuth: boolean;
+}
+
+/** What a restore of a moment or of a plain file has brought. */
+export interface Reached {
+  readonly revision: string;
+  /** Absent for a plain file. */
+  readonly time?: string;
+  /** Of the etcd cluster that had the data. Absent for a plain file. */
+  readonly clusterID?: string;
+  /** The last revision at which the replay had the hash that the recorder has stored. */
+  readonly comparedRevision?: string;
+  /** A sentence: the data is possibly less than people expect. */
+  readonly warning?: string;
+}

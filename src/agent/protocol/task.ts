@@ -1,0 +1,270 @@
+// What the operator asks of an agent, and what the agent answers. The agent is a Pod with the image of the operator, and no access to the API
+// server. The task is JSON in the environment, the answer is JSON in the termination message, and the progress is a line in the log.
+import type { Destination } from '../../crd/schema/destination.ts';
+import type { Changes, Outcome } from '../../crd/schema/keys.ts';
+import type { CheckTask, Measured } from './check-task.ts';
+import type { RecordTask } from './record-task.ts';
+import type { KeysTask } from './keys-task.ts';
+import type { Reached, Replay, ReplayTask } from './replay-task.ts';
+import type { FeedTask, FetchBaseTask } from './feed-task.ts';
+
+/** The variable with the task. */
+export const taskVariable = 'ETCD_OPERATOR_TASK';
+
+/** The container that answers. */
+export const agentContainer = 'agent';
+
+/** Folders with the keys of the Secrets as files. Empty or absent: the agent uses its cloud identity, and public CAs. */
+export const credentialsFolder = '/run/etcd-operator/credentials';
+export const caFolder = '/run/etcd-operator/ca';
+
+/** The certificate for the member: tls.crt, tls.key and ca.crt. */
+export const memberFolder = '/run/etcd-operator/member';
+
+/** Where the volume of a destination `VolumeClaim` is mounted. */
+export const volumeFolder = '/run/etcd-operator/volume';
+
+/** A folder with the keys of the Secret that decrypts, as files. Each line of a file is an identity of age, or a comment. */
+export const identitiesFolder = '/run/etcd-operator/identities';
+
+/** Where the volume of an old member is mounted, read-only. */
+export const survivorFolder = '/run/etcd-operator/survivor';
+
+export interface SnapshotTask {
+  readonly kind: 'Snapshot';
+  readonly snapshot: ObjectName & { readonly uid: string };
+  readonly cluster: ObjectName & {
+    /** The cluster ID of etcd, in hexadecimal. */
+    readonly id: string;
+  };
+  readonly member: {
+    readonly name: string;
+    /** IP address of its Pod. */
+    readonly host: string;
+    /** Its DNS name. */
+    readonly serverName: string;
+    /** The member ID of etcd, in hexadecimal. */
+    readonly id: string;
+    /** The member needs TLS: the Secret that is mounted in the folder `memberFolder`. */
+    readonly tls?: string;
+  };
+  readonly destination: Destination;
+  readonly compression: 'Zstd' | 'None';
+  /** Public keys of age. Empty: no encryption. */
+  readonly recipients: readonly string[];
+  /** `Checksum`: the agent reads the object back, and compares. `Restore`: the same, and the snapshot must have a hash for the task `Compare`. */
+  readonly verify: 'None' | 'Checksum' | 'Restore';
+  /** Takes the snapshot also of a cluster with the alarm CORRUPT. */
+  readonly ignoreAlarms: boolean;
+  /** RFC 3339. Part of the name in the store, so each try has another name. */
+  readonly startTime: string;
+  /** RFC 3339: when the EtcdSnapshot began. What an earlier try has finished before that lacks writes. */
+  readonly earliestTime: string;
+}
+
+/** Deletes the data and the manifest of a snapshot. */
+export interface DeletionTask {
+  readonly kind: 'Delete';
+  readonly destination: Destination;
+  /** The name of the manifest in the store. */
+  readonly manifest: string;
+  /** The data is in one of two stores. Finding nothing is no success then. */
+  readonly mustExist?: true;
+}
+
+/** Finds the snapshot of an EtcdSnapshot that has lost its status. Changes nothing in the store. */
+export interface FindTask {
+  readonly kind: 'Find';
+  readonly destination: Destination;
+  /** Without the UID that the EtcdSnapshot had, only the name counts, and the namespace was possibly another one. */
+  readonly snapshot: { readonly name: string; readonly uid?: string };
+  readonly cluster: ObjectName;
+  /** Where the last known attempt has stored its manifest. */
+  readonly manifest?: string;
+  /** RFC 3339: when the EtcdSnapshot came back. */
+  readonly backTime: string;
+}
+
+/** Downloads a snapshot to the volume of the member that will be restored. The command in src/etcd/restore.ts follows, and then Finish. */
+export interface FetchTask extends RestoredVolume {
+  readonly kind: 'Fetch';
+  readonly destination: Destination;
+  /** The name of the manifest in the store. Absent: the newest good snapshot of `cluster`. */
+  readonly manifest?: string;
+  /** The cluster that the snapshot was taken of. */
+  readonly cluster?: ObjectName;
+  /** Instead of both: the name of a plain database file. */
+  readonly file?: string;
+  /** The snapshot is only the beginning. The command `prepareCommand` follows, and then Replay. */
+  readonly replay?: Replay;
+  /** X.Y.Z that will run on the data. */
+  readonly version: string;
+  /** The database quota of the member, in bytes. */
+  readonly quota: number;
+  /** Takes also a snapshot with authentication. Otherwise the agent refuses it before the download. */
+  readonly acceptsAuth: boolean;
+}
+
+/** Compares a member that runs on the restored data with the hash in the manifest. */
+export interface CompareTask {
+  readonly kind: 'Compare';
+  readonly destination: Destination;
+  readonly manifest: string;
+  /** Of the restored member. This port needs no user, also with authentication. */
+  readonly peerURL: string;
+}
+
+/** Turns off what would stop the new cluster, and then makes the restored data the data of the member, in one moment. */
+export interface FinishTask extends RestoredVolume {
+  readonly kind: 'Finish';
+  /** A copy of an old member, which is no longer needed. */
+  readonly copy?: string;
+  /** `TurnOff`: also authentication. Users and roles stay in the data. `Require`: data without authentication is refused. */
+  readonly auth: 'Keep' | 'TurnOff' | 'Require';
+  /** The highest raft index that the operator has seen in the cluster that this data replaces. */
+  readonly replacedIndex?: number;
+}
+
+/** Copies the data of an old member to the volume of the member that will be restored. The old volume is only read. */
+export interface CopyTask extends RestoredVolume {
+  readonly kind: 'Copy';
+  /** The data directory of the old member. */
+  readonly from: string;
+  /** Where the copy is made, on the volume of the new member. The command `forcedCommand` in src/etcd/restore.ts starts it. */
+  readonly copy: string;
+}
+
+/** Saves a snapshot of the copy, which runs in the same Pod. The command in src/etcd/restore.ts follows, and then Finish. */
+export interface SaveTask extends RestoredVolume {
+  readonly kind: 'Save';
+  /** As in the task `Copy`. */
+  readonly copy: string;
+}
+
+/** Reads how far the log of an old member goes. */
+export interface ReadLogTask {
+  readonly kind: 'ReadLog';
+  /** The data directory of the old member. */
+  readonly from: string;
+}
+
+export interface RestoredVolume {
+  /** Where the work is done: a folder for this restore only, on the volume of the member. */
+  readonly folder: string;
+  /** The data directory of the member, on the same volume. It must be absent or empty. */
+  readonly dataDir: string;
+}
+
+export type Task =
+  | SnapshotTask
+  | CheckTask
+  | DeletionTask
+  | FindTask
+  | FetchTask
+  | FinishTask
+  | CompareTask
+  | CopyTask
+  | SaveTask
+  | ReadLogTask
+  | ReplayTask
+  | RecordTask
+  | KeysTask
+  | FeedTask
+  | FetchBaseTask;
+
+interface ObjectName {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** At most 4 KiB as JSON: the kubelet cuts off longer termination messages. */
+export type Answer =
+  | {
+      readonly ok: true;
+      readonly manifest?: Manifest;
+      readonly manifestName?: string;
+      /** Sentences for the status: the task is done, but not all is as people expect. */
+      readonly warning?: string;
+      /** The last entry in the log of an old member. */
+      readonly lastEntry?: LastEntry;
+      readonly reached?: Reached;
+      readonly measured?: Measured;
+      readonly outcome?: Outcome;
+      readonly changes?: Changes;
+      /** The member has its data. Fetch also answers this if an earlier Pod has done all: it then ends with exit code 1, so nothing follows. */
+      readonly isRestored?: true;
+    }
+  | { readonly ok: false; readonly reason: FailureReason; readonly message: string };
+
+/** Of two logs, the one with the higher last term has more. With the same term, it is the one with the higher last index. */
+export interface LastEntry {
+  readonly term: number;
+  readonly index: number;
+}
+
+/** Each has a row in the table of reasons. */
+export type FailureReason =
+  | 'StoreUnreachable'
+  | 'StoreRefused'
+  | 'SnapshotInterrupted' // the member, the stream or the Pod ended, or nothing came for 60 s
+  | 'DigestMismatch' // what etcd sent, or what the store returned, is not what it should be
+  | 'MemberChanged' // another member or cluster answers, or the member is not healthy: the operator chooses another one
+  | 'VerificationFailed' // the restored data has another hash than the cluster had
+  | 'NoHealthyMember'
+  | 'WaitingForDowngrade'
+  | 'HeldByCorrupt'
+  | 'InvalidRecipient' // a public key has a typing error
+  | 'DataDamaged' // the log of an old member is not what etcd has written
+  | 'SnapshotNotFound' // the store has no such manifest, or not its data
+  | 'SnapshotUnclear' // the newest snapshot is of an etcd cluster with less history than another one
+  | 'MomentNotCovered' // the history does not have the moment
+  | 'SnapshotDamaged' // the store has other data than the agent has stored, or only a part of it
+  | 'DecryptionFailed' // no identity of the Secret opens the snapshot
+  | 'SnapshotTooNew' // a newer minor of etcd than the target has written the data
+  | 'SnapshotHasAuth'
+  | 'SnapshotLacksAuth'
+  | 'KeysInterrupted' // the connection to etcd has failed while the agent compared or wrote keys
+  | 'KeysHeldBack' // further keys would do harm
+  | 'VolumeTooSmall'
+  | 'VolumeInUse'; // the data directory has data that is not of this restore
+
+/** A line of the log while the agent works. */
+export interface ProgressLine {
+  readonly progressPercent: number;
+}
+
+/** The JSON object beside the data of each snapshot. It is written last: a snapshot exists only when its manifest does. */
+export interface Manifest {
+  readonly format: 1;
+  readonly snapshot: { readonly name: string; readonly uid: string };
+  readonly cluster: ObjectName & { readonly id: string };
+  readonly member: string;
+  /** RFC 3339. */
+  readonly startTime: string;
+  readonly completionTime: string;
+  /** X.Y.Z of the member. */
+  readonly etcdVersion: string;
+  /** X.Y.Z by which the data is stored. Absent before etcd 3.6. */
+  readonly storageVersion?: string;
+  /** The revision inside the snapshot, as decimal digits. */
+  readonly revision: string;
+  readonly compactRevision: string;
+  /** The hash of all keys at a revision, as HashKV of etcd computes it. Absent if the member gave none, or a compaction came in between. */
+  readonly hashKV?: { readonly hash: number; readonly revision: string; readonly compactRevision: string };
+  /** What comes back with the data, and needs care after a restore. */
+  readonly contains: readonly ('Auth' | 'NoSpace' | 'Corrupt' | 'Downgrade')[];
+  readonly database: {
+    /** Bytes. */
+    readonly size: number;
+    /** Hexadecimal: the digest that etcd sends at the end of the stream. */
+    readonly sha256: string;
+  };
+  readonly object: {
+    readonly name: string;
+    readonly size: number;
+    readonly sha256: string;
+    readonly compression: 'Zstd' | 'None';
+    readonly recipients: readonly string[];
+  };
+  readonly verified: 'None' | 'Checksum';
+}

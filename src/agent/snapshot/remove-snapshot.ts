@@ -1,0 +1,38 @@
+// Deletes what the store has of a snapshot, as far as the credentials allow.
+import { Bug, StoreError } from '../../errors.ts';
+import type { Store } from '../../stores/store.ts';
+import { Failure, refusal, storeError, wordsOf } from '../failure.ts';
+import { readManifest } from '../formats/manifest.ts';
+import { dataNames, isManifest, ownNames, rejectedName } from '../protocol/names.ts';
+import type { Answer, DeletionTask } from '../protocol/task.ts';
+
+export async function removeSnapshot({ manifest, mustExist }: DeletionTask, store: Store): Promise<Answer> {
+  const own = ownNames(manifest);
+  if (own === undefined) throw new Bug(`"${manifest}" is not the name of a manifest`);
+  const listed = await store.list(own).catch(refusal);
+  if (mustExist === true && (listed instanceof StoreError || listed.length === 0)) await readManifest(manifest, store);
+  const byName = [manifest, rejectedName(manifest), ...dataNames(manifest)];
+  const kept = await removeObjects(store, listed instanceof StoreError ? byName : listed.map(({ name }) => name));
+  const uncleaned = await store.clean(own).catch(storeError);
+  if (kept !== undefined)
+    throw new Failure('StoreRefused', `The store refuses the deletion, so data stays: ${wordsOf(kept)}.`);
+  const unseen = listed instanceof StoreError ? listed : uncleaned;
+  if (unseen === undefined) return { ok: true };
+  return { ok: true, warning: `If an attempt was interrupted, its data possibly stays: ${wordsOf(unseen)}.` };
+}
+
+/**
+ * Deletes the manifests first: without its manifest, the data is no snapshot. So the data never looks complete while it is deleted, and stays
+ * whole if its manifest stays. Resolves to the first refusal.
+ */
+export async function removeObjects(store: Store, names: readonly string[]): Promise<StoreError | undefined> {
+  const kept = new Map<string, StoreError>();
+  const remove = async (name: string): Promise<void> => {
+    const refused = await store.delete(name).catch(refusal);
+    if (refused !== undefined) kept.set(name, refused);
+  };
+  for (const name of names.filter(isManifest)) await remove(name);
+  const needed = [...kept.keys()].flatMap(dataNames);
+  for (const name of names) if (!isManifest(name) && !needed.includes(name)) await remove(name);
+  return kept.values().next().value;
+}

@@ -1,0 +1,153 @@
+// Moves the database from etcd into the store, and reads it back. Only etcd is watched: the store bridges outages, and ends its calls itself.
+// Meanwhile nobody reads the stream of etcd, and etcd waits.
+import { createHash } from 'node:crypto';
+import { Readable, pipeline } from 'node:stream';
+import { constants, createZstdCompress } from 'node:zlib';
+import { readingMs, type OpenSnapshot } from '../../etcd/snapshot.ts';
+import type { Store } from '../../stores/store.ts';
+import { CheckedStream, type Database } from '../formats/check-stream.ts';
+import { Failure, refusal, storeError, wordsOf } from '../failure.ts';
+import type { ReadyMember } from './member.ts';
+import { withinTime } from '../silence.ts';
+import type { Manifest, SnapshotTask } from '../protocol/task.ts';
+
+export interface ReadTools {
+  readonly store: Store;
+  readonly progress: (percent: number) => void;
+  /** Aborted when the Pod must end. */
+  readonly stopping: AbortSignal;
+}
+
+export interface TransferTools extends ReadTools {
+  readonly openSnapshot: OpenSnapshot;
+  /** How long etcd can be silent, in milliseconds. */
+  readonly silenceMs: number;
+}
+
+/** The object as it was written. */
+export type Stored = Pick<Manifest['object'], 'name' | 'size' | 'sha256'>;
+
+/** The part of the work that is done when the object is stored, if it is read back afterwards. */
+const storedPercent = 80;
+
+export async function storeDatabase(
+  task: SnapshotTask,
+  tools: TransferTools,
+  { at, status }: ReadyMember,
+  name: string,
+): Promise<{ readonly database: Database; readonly object: Stored }> {
+  const { store, openSnapshot, stopping, silenceMs } = tools;
+  const size = Number(status.dbSize);
+  // The member has applied no writes while it computed the hash.
+  const stream = await openSnapshot(at, readingMs(size));
+  const cancel = () => stream.cancel();
+  stopping.addEventListener('abort', cancel);
+  const silent = () => new Failure('SnapshotInterrupted', `Etcd sent nothing for ${silenceMs / 1000} s.`);
+  const checked = new CheckedStream(joinPieces(withinTime(stream.pieces, silenceMs, silent)), stream.revision);
+  const measure = new Measure();
+  const done = task.verify === 'None' ? 100 : storedPercent;
+  using _ = reporting(tools, () => checked.progress * done);
+  try {
+    await store.write(name, measure.pass(pack(checked, task)), size);
+  } finally {
+    stopping.removeEventListener('abort', cancel);
+    cancel();
+  }
+  return { database: checked.database(), object: { name, ...measure.result() } };
+}
+
+const joinedSize = 256 * 1024;
+
+/** Etcd sends 32 KiB at a time, and each piece wakes the thread that compresses. So small pieces are joined. */
+export async function* joinPieces(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  // A new one each time: the thread still reads from the last ones.
+  let joined = Buffer.allocUnsafeSlow(joinedSize);
+  let filled = 0;
+  for await (const piece of pieces) {
+    if (filled + piece.length > joinedSize) {
+      yield joined.subarray(0, filled);
+      joined = Buffer.allocUnsafeSlow(Math.max(joinedSize, piece.length));
+      filled = 0;
+    }
+    joined.set(piece, filled);
+    filled += piece.length;
+  }
+  if (filled > 0) yield joined.subarray(0, filled);
+}
+
+/** Compresses and encrypts the database on its way to the store. */
+export async function* pack(
+  database: AsyncIterable<Uint8Array>,
+  { compression, recipients }: Pick<SnapshotTask, 'compression' | 'recipients'>,
+): AsyncGenerator<Uint8Array> {
+  const compressed = compression === 'Zstd' ? compress(database) : database;
+  if (recipients.length === 0) {
+    yield* compressed;
+  } else {
+    const { encrypt } = await import('../formats/encryption.ts');
+    yield* encrypt(compressed, recipients);
+  }
+}
+
+/** The fastest level: higher ones cost more time than they save in the transfer. */
+const params = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
+
+function compress(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  const input = Readable.from(source, { objectMode: false, highWaterMark: 256 * 1024 });
+  // The reader of the output gets the errors.
+  return pipeline(input, createZstdCompress({ chunkSize: 128 * 1024, params }), () => undefined);
+}
+
+/** Reads the object again, and deletes it if it is not what was written. */
+export async function verifyObject(object: Stored, tools: TransferTools): Promise<void> {
+  const measure = new Measure();
+  using _ = reporting(tools, () => storedPercent + (measure.size / object.size) * (100 - storedPercent));
+  try {
+    for await (const _ of measure.pass(readObject(object.name, tools))) continue;
+  } catch (error) {
+    const advice = 'Allow the credentials to read, or set `verify` to None.';
+    throw new Failure('StoreRefused', `The store does not return the data: ${wordsOf(refusal(error))}. ${advice}`);
+  }
+  if (measure.has(object)) return;
+  // Without a manifest, the data does no harm if it stays.
+  await tools.store.delete(object.name).catch(storeError);
+  throw new Failure('DigestMismatch', 'The store returned other data than the agent had stored.');
+}
+
+/** The content of an object. Throws if the Pod must end. */
+export async function* readObject(name: string, { store, stopping }: ReadTools): AsyncGenerator<Uint8Array> {
+  for await (const piece of store.read(name)) {
+    stopping.throwIfAborted();
+    yield piece;
+  }
+}
+
+/** Size and digest of what passes. */
+export class Measure {
+  readonly #hash = createHash('sha256');
+  size = 0;
+
+  async *pass(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const piece of source) {
+      this.#hash.update(piece);
+      this.size += piece.length;
+      yield piece;
+    }
+  }
+
+  /** Once, at the end. */
+  result(): { readonly size: number; readonly sha256: string } {
+    return { size: this.size, sha256: this.#hash.digest('hex') };
+  }
+
+  /** Once, at the end. */
+  has({ size, sha256 }: Pick<Stored, 'size' | 'sha256'>): boolean {
+    return this.size === size && this.result().sha256 === sha256;
+  }
+}
+
+/** Tells the progress while the work goes on. */
+export function reporting({ progress }: Pick<ReadTools, 'progress'>, percent: () => number): Disposable {
+  const timer = setInterval(() => progress(Math.floor(percent())), 5_000);
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}

@@ -1,0 +1,14 @@
+// Reads what an agent wrote. Pure.
+import type { Answer } from '../../agent/protocol/task.ts';
+import { jsonIn } from '../../values/json.ts';
+
+/** `message`: the termination message. Undefined if the agent has not answered. */
+export const answerIn = (message: string | undefined): Answer | undefined => parsed(message, isAnswer);
+
+const isAnswer = (value: object): value is Answer => 'ok' in value;
+
+/** Undefined if the text is no JSON, or something else. */
+export function parsed<T>(text: string | undefined, is: (value: object) => value is T & object): T | undefined {
+  const value = jsonIn(text);
+  return typeof value === 'object' && value !== null && is(value) ? value : undefined;
+}

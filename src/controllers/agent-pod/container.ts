@@ -1,0 +1,121 @@
+// The container of an agent: the image of the operator, with a task. Only this container has the credentials of the store. Pure.
+import type { V1Container, V1EnvVar, V1ResourceRequirements, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
+import { caFolder, credentialsFolder, taskVariable, volumeFolder, type Task } from '../../agent/protocol/task.ts';
+import type { AgentSettings } from '../../crd/schema/backup.ts';
+import type { Destination } from '../../crd/schema/destination.ts';
+import { isTiny } from '../../crd/validate.ts';
+import type { Raw } from '../../kube/objects.ts';
+import { isBelow } from '../../values/quantity.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+import { containerSecurity } from '../../crd/helpers/pod-security.ts';
+import type { AgentSpec } from './spec.ts';
+
+/** How to run an agent: as this very operator runs. */
+export interface Program {
+  readonly image: string;
+  readonly pullPolicy?: string;
+  readonly command: readonly string[];
+  /** Names of Secrets that the namespace of the agent possibly has. */
+  readonly pullSecrets: readonly string[];
+}
+
+export interface AgentContainerInput {
+  readonly name: string;
+  readonly program: Program;
+  readonly spec: AgentSpec;
+  readonly task: Task;
+  readonly mounts: readonly V1VolumeMount[];
+}
+
+export const agentContainerOf = (input: AgentContainerInput): Raw<V1Container> => {
+  const { name, program, spec, task, mounts } = input;
+  const settings = spec.backup?.agent ?? {};
+  return withoutUndefined<Raw<V1Container>>({
+    name,
+    image: program.image,
+    imagePullPolicy: program.pullPolicy,
+    command: [...program.command],
+    env: variablesOf(settings, task),
+    resources: resourcesOf(settings),
+    volumeMounts: [...mounts],
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    securityContext: containerSecurity(spec),
+  });
+};
+
+/** The variables of the user are for the store. A Secret that is missing there must not hold up the recovery of a lost quorum. */
+function variablesOf({ env = [] }: AgentSettings, task: Task): Raw<V1EnvVar>[] {
+  // The kubelet would replace `$(NAME)` and `$$`, for example in a prefix.
+  const value = JSON.stringify(task).replaceAll('$', String.raw`\u0024`);
+  const given = 'destination' in task ? env.filter(({ name }) => name !== taskVariable) : [];
+  return [{ name: taskVariable, value }, ...given];
+}
+
+/** Kubernetes refuses a limit below its request. So a default follows what the user has set, and a limit follows a request of the user. */
+function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements {
+  const limits = withMemory(texts(resources.limits), '256Mi') ?? { memory: '256Mi' };
+  const requests =
+    withMemory(texts(resources.requests), '128Mi') ?? bounded({ cpu: '100m', memory: '128Mi' }, limits, isAbove);
+  return { requests, limits: bounded(limits, requests, isBelow) };
+}
+
+type Amounts = Readonly<Record<string, string>>;
+
+/** No container starts with `513m`, which is half a byte. The recovery of a lost quorum needs an agent, too. */
+const withMemory = (amounts: Amounts | undefined, memory: string): Amounts | undefined =>
+  isTiny(amounts?.['memory']) ? { ...amounts, memory } : amounts;
+
+const isAbove = (amount: string, other: string): boolean => isBelow(other, amount);
+
+const bounded = (amounts: Amounts, bounds: Amounts, isBeyond: typeof isAbove): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(amounts).map(([name, amount]) => {
+      const bound = bounds[name] ?? amount;
+      return [name, isBeyond(amount, bound) ? bound : amount];
+    }),
+  );
+
+/** The API server also takes numbers. */
+const texts = (amounts: Record<string, string | number> | undefined): Record<string, string> | undefined =>
+  amounts && Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
+
+export interface Mounted {
+  readonly volume: Raw<V1Volume>;
+  readonly mount: V1VolumeMount;
+}
+
+/** What an agent needs to open the store. */
+export function mountsOf({ s3, gcs, azure, volumeClaim }: Destination): readonly Mounted[] {
+  const credentials = (s3 ?? gcs ?? azure)?.credentialsSecret;
+  return [
+    ...secret('credentials', credentials, credentialsFolder),
+    ...secret('ca', s3?.caSecret, caFolder),
+    ...(volumeClaim === undefined
+      ? []
+      : [
+          {
+            volume: { name: 'store', persistentVolumeClaim: { claimName: volumeClaim.claimName } },
+            mount: { name: 'store', mountPath: volumeFolder },
+          },
+        ]),
+  ];
+}
+
+/**
+ * A Secret of the user is optional: without it, the Pod would wait without a word, but the agent says what is missing. For a Secret that the
+ * operator creates after the Pod, the kubelet waits.
+ */
+export const secret = (
+  name: string,
+  secretName: string | undefined,
+  mountPath: string,
+  optional = true,
+): readonly Mounted[] =>
+  secretName === undefined
+    ? []
+    : [
+        {
+          volume: { name, secret: { secretName, optional, defaultMode: 0o440 } },
+          mount: { name, mountPath, readOnly: true },
+        },
+      ];

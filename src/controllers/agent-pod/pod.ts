@@ -1,0 +1,170 @@
+// Gives each Pod beside the members its settings. The caller says what the work needs: containers, volumes, and the place of a member if the
+// Pod must have that. docs/snapshots.md has the table of what comes from where. Pure.
+import type { V1Container, V1PodSpec, V1Toleration } from '@kubernetes/client-node';
+import { agentContainer, taskVariable } from '../../agent/protocol/task.ts';
+import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
+import { annotations, labels } from '../../crd/labels.ts';
+import { isReservedAnnotation, isReservedLabel } from '../../crd/schema/patterns.ts';
+import { podSecurity } from '../../crd/helpers/pod-security.ts';
+import type { ObjectMeta, Pod, Raw } from '../../kube/objects.ts';
+import { hash } from '../../values/hash.ts';
+import { same } from '../../values/same.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+import { agentSpecIn, type AgentSpec } from './spec.ts';
+
+export interface AgentPodInput {
+  readonly spec: AgentSpec;
+  /** Name, owner, and the labels and annotations by which the operator knows the Pod. */
+  readonly metadata: ObjectMeta;
+  /** Its fields win over the settings. */
+  readonly work: Raw<V1PodSpec>;
+  /** For the image of the operator. Absent if the Pod has only images of etcd: it then pulls exactly as a member does. */
+  readonly pullSecrets?: readonly string[];
+  readonly stands: Standing;
+}
+
+/**
+ * - `Apart`: on any node, and without the labels of the members. Users select members by those in NetworkPolicies and in anti-affinities.
+ * - `LikeMember`: on any node, with all that a policy possibly demands and that members have.
+ * - `ForMember`: where a member runs or will run. `work` has the place and the identity.
+ */
+export type Standing = 'Apart' | 'LikeMember' | 'ForMember';
+
+export function agentPod(input: AgentPodInput): Pod {
+  const { spec, work, stands } = input;
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: metadataOf(input),
+    spec: withoutUndefined<Raw<V1PodSpec>>({
+      restartPolicy: 'Never',
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      securityContext: podSecurity(spec),
+      ...(stands === 'ForMember' ? {} : anywhere(spec, ofMembers(spec, stands))),
+      ...work,
+      imagePullSecrets: pullSecretsOf(input),
+      containers: work.containers.map((container) => ({ ...idleProbes, ...container })),
+    }),
+  };
+}
+
+export interface PodVariants {
+  /** Is tried before `pod`, and requests more. A LimitRange or a quota can refuse that. */
+  readonly larger?: Pod;
+  readonly pod: Pod;
+  /** Policies that accept members probably accept this Pod. Absent if it would be the same. */
+  readonly ifRefused?: Pod;
+  /** The quota for the PriorityClass of members can be just enough for them. Absent unless the priority is inherited. */
+  readonly withoutPriority?: Pod;
+  /** For each of them, if the ServiceAccount that has stored the data is gone. */
+  readonly accountOfToday?: string;
+}
+
+/** For a Pod that can run on any node. */
+export function variantsOf({ backup }: AgentSpec, podThat: (stands: Standing) => Pod): PodVariants {
+  const [pod, ifRefused] = [podThat('Apart'), podThat('LikeMember')];
+  return withoutUndefined<PodVariants>({
+    pod,
+    ifRefused: same(pod, ifRefused) ? undefined : ifRefused,
+    withoutPriority: backup?.agent?.priorityClassName === undefined ? withoutPriority(pod) : undefined,
+  });
+}
+
+function withoutPriority(pod: Pod): Pod | undefined {
+  if (pod.spec?.priorityClassName === undefined) return undefined;
+  const { priorityClassName: _, ...spec } = pod.spec;
+  return { ...pod, spec };
+}
+
+type PodSettings = NonNullable<EtcdClusterSpec['pod']>;
+
+const ofMembers = ({ pod = {} }: AgentSpec, stands: Standing): PodSettings => (stands === 'Apart' ? {} : pod);
+
+function anywhere({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Partial<Raw<V1PodSpec>> {
+  const { agent = {} } = backup;
+  const { serviceAccountName, nodeSelector, runtimeClassName } = { ...like, ...agent };
+  const { priorityClassName = '' } = { ...pod, ...agent };
+  return withoutUndefined<Partial<Raw<V1PodSpec>>>({
+    serviceAccountName,
+    nodeSelector,
+    runtimeClassName,
+    priorityClassName: priorityClassName === '' ? undefined : priorityClassName,
+    tolerations: unlessEmpty([...(agent.tolerations ?? []), ...notForDeadNodes(pod.tolerations)]),
+  });
+}
+
+/** Members can wait for a dead node, but another attempt needs the end of this Pod. Of two tolerations for a taint, the first one counts. */
+function notForDeadNodes(tolerations: readonly Raw<V1Toleration>[] = []): readonly Raw<V1Toleration>[] {
+  const asUsual = deadNode
+    .filter((taint) => tolerations.some(({ key = '' }) => key === '' || key === taint))
+    .map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 300 }));
+  return [...asUsual, ...tolerations];
+}
+
+/** The kubelet passes over a Secret that the namespace does not have. */
+function pullSecretsOf({ spec, work, pullSecrets }: AgentPodInput): Raw<V1PodSpec>['imagePullSecrets'] {
+  if (pullSecrets === undefined) return work.imagePullSecrets;
+  const names = new Set([...(spec.image?.pullSecrets ?? []).map(({ name }) => name), ...pullSecrets]);
+  return unlessEmpty([...names].map((name) => ({ name })));
+}
+
+const unlessEmpty = <T>(list: T[]): T[] | undefined => (list.length === 0 ? undefined : list);
+
+/**
+ * For a container without probes of its own. These never run, so the Pod is never Ready: no Service sends clients there and no budget counts it
+ * as healthy, whatever labels users have chosen. And some policies demand probes.
+ */
+const idleProbes = {
+  livenessProbe: { tcpSocket: { port: 1 }, initialDelaySeconds: 2 ** 31 - 1 },
+  readinessProbe: { tcpSocket: { port: 2 }, initialDelaySeconds: 2 ** 31 - 1 },
+};
+
+/** Without reserved names. So only the caller could give the Pod the labels that our Services and our budget select. */
+function metadataOf(input: AgentPodInput): ObjectMeta {
+  const { spec, metadata, work, stands } = input;
+  const sources = [spec.inheritedMetadata, ofMembers(spec, stands), spec.backup?.agent];
+  const given = (kind: 'labels' | 'annotations', isUnfit: (name: string) => boolean) =>
+    Object.fromEntries(sources.flatMap((each) => Object.entries(each?.[kind] ?? {})).filter(([n]) => !isUnfit(n)));
+  return {
+    ...metadata,
+    labels: { ...given('labels', isReservedLabel), [labels.managedBy]: 'etcd-operator', ...metadata.labels },
+    annotations: {
+      ...given('annotations', (name) => isReservedAnnotation(name) || isOfOtherPod(name, work)),
+      ...metadata.annotations,
+      [annotations.settingsHash]: settingsHash(input),
+    },
+  };
+}
+
+/** Kubernetes refuses a Pod whose annotation for AppArmor names a container that the Pod does not have. */
+const isOfOtherPod = (annotation: string, work: Raw<V1PodSpec>): boolean =>
+  ['etcd', agentContainer]
+    .filter((name) => !containersIn(work).some((container) => container.name === name))
+    .some((name) => annotation === `container.apparmor.security.beta.kubernetes.io/${name}`);
+
+const containersIn = ({ initContainers = [], containers }: Raw<V1PodSpec>): readonly Raw<V1Container>[] => [
+  ...initContainers,
+  ...containers,
+];
+
+/** Changes with all that can keep a Pod from starting. Not with the task, which can have the time in it. */
+function settingsHash({ spec, work, pullSecrets }: AgentPodInput): string {
+  const containers = containersIn(work).map(({ env = [], ...rest }) => ({
+    ...rest,
+    env: env.filter(({ name }) => name !== taskVariable),
+  }));
+  return hash([agentSpecIn(spec), pullSecrets, { ...work, initContainers: undefined, containers }]);
+}
+
+const deadNode = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
+
+/**
+ * For a Pod that follows the writes of etcd. Danger avoided: the Pod waits on a dead node for the usual 5 minutes, and etcd compacts the writes
+ * of that time. Of two tolerations for a taint, the first one counts.
+ */
+export function leavingDeadNodes({ spec = { containers: [] }, ...pod }: Pod): Pod {
+  const brief = deadNode.map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 30 }));
+  const others = (spec.tolerations ?? []).filter(({ key = '' }) => !deadNode.includes(key));
+  return { ...pod, spec: { ...spec, tolerations: [...brief, ...others] } };
+}

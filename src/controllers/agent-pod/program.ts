@@ -1,0 +1,37 @@
+// Finds the image of this very operator: agents run in the same image.
+import { orUnknown } from '../../kube/absent.ts';
+import type { Kube, Name } from '../../kube/kube.ts';
+import { pods } from '../../kube/objects.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+import type { Program } from './container.ts';
+
+export interface AgentSource {
+  /** The Pod of this operator. Absent if it does not run in a Pod. */
+  readonly ownPod?: Required<Name>;
+  /** The image of this operator, if the user names it. */
+  readonly image?: string;
+  /** Runs an agent in the image of `ownPod`. */
+  readonly command: readonly string[];
+  /** Those for the image of etcd. Agents also get those of `ownPod`. */
+  readonly pullSecrets: readonly string[];
+}
+
+/** Undefined if the operator does not know its own image. */
+export async function programOf(
+  kube: Kube,
+  { ownPod, image, command, pullSecrets: forEtcd }: AgentSource,
+): Promise<Program | undefined> {
+  const pod = ownPod === undefined ? undefined : await orUnknown(kube.get(pods, ownPod));
+  const { containers = [], imagePullSecrets = [] } = pod?.spec ?? {};
+  const pullSecrets = [...forEtcd, ...imagePullSecrets.flatMap(({ name }) => name ?? [])];
+  if (image !== undefined) return { image, command: releasedCommand, pullSecrets };
+  const own = containers.find(({ name }) => name === operatorContainer) ?? containers[0];
+  if (own?.image === undefined) return undefined;
+  return withoutUndefined<Program>({ image: own.image, pullPolicy: own.imagePullPolicy, command, pullSecrets });
+}
+
+/** Runs an agent in the image of a release. A test compares it with this image. */
+const releasedCommand = ['/nodejs/bin/node', '--max-semi-space-size=2', '/app/agent.js'];
+
+/** As the manifests and the chart name it. Other tools add containers. */
+const operatorContainer = 'operator';

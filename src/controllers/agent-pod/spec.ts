@@ -1,0 +1,43 @@
+// The part of the spec of an EtcdCluster that Pods beside the members take their settings from, also as text for the time after the cluster. Pure.
+import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
+import { isRecord, same } from '../../values/same.ts';
+import { parsed } from './answer.ts';
+
+export interface AgentSpec extends Pick<EtcdClusterSpec, 'pod' | 'backup'> {
+  readonly inheritedMetadata?: EtcdClusterSpec['inheritedMetadata'];
+  readonly image?: Pick<EtcdClusterSpec['image'], 'pullSecrets'>;
+}
+
+const metadata = { labels: 'map', annotations: 'map' };
+const place = { nodeSelector: 'map', tolerations: 'list', priorityClassName: 'text', serviceAccountName: 'text' };
+const security = { securityProfile: 'text', securityContext: 'map', containerSecurityContext: 'map' };
+
+/** The fields that count. Kubernetes checks what is in the maps and lists when it gets the Pod. */
+const shape = {
+  inheritedMetadata: metadata,
+  image: { pullSecrets: 'list' },
+  pod: { ...metadata, ...place, ...security, runtimeClassName: 'text' },
+  backup: { agent: { ...metadata, ...place, env: 'list', resources: { requests: 'map', limits: 'map' } } },
+};
+
+/** Without all other fields. */
+export const agentSpecIn = (spec: object): AgentSpec => picked(spec, shape);
+
+/** Undefined if the text is no JSON, or has another field or another type. People edit this text. */
+export const agentSpecFrom = (text: string): AgentSpec | undefined =>
+  parsed(text, (value): value is AgentSpec => same(agentSpecIn(value), value));
+
+function picked(value: object, fields: object): object {
+  const entries = Object.entries(fields).flatMap(([name, form]: [string, unknown]) => {
+    const field: unknown = Reflect.get(value, name);
+    if (isRecord(form)) return isRecord(field) ? [[name, picked(field, form)]] : [];
+    return formOf(field) === form ? [[name, field]] : [];
+  });
+  return Object.fromEntries(entries);
+}
+
+function formOf(value: unknown): string | undefined {
+  if (Array.isArray(value)) return value.every(isRecord) ? 'list' : undefined;
+  if (typeof value === 'string') return 'text';
+  return isRecord(value) ? 'map' : undefined;
+}

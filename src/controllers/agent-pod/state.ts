@@ -1,0 +1,133 @@
+// How far a Pod beside the members is. Only our containers say that: meshes and other tools add theirs at any place, and such a container can
+// end with any code, or never. So the phase of the Pod only tells of an end that the kubelet has made. Pure.
+import type { V1ContainerStatus } from '@kubernetes/client-node';
+import { annotations } from '../../crd/labels.ts';
+import { withoutUser } from '../../crd/helpers/pod-security.ts';
+import { condition, type Pod, type Raw } from '../../kube/objects.ts';
+import { milliseconds } from '../../values/time.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+
+type Status = Raw<V1ContainerStatus>;
+
+/** The names of our containers that run one after another, in their order. The Pod has at least the last one. */
+type Steps = readonly string[];
+
+const statusesOf = ({ status }: Pod, steps: Steps): readonly Status[] => {
+  const all = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  return steps.flatMap((step) => all.filter(({ name }) => name === step));
+};
+
+const hasSucceeded = ({ state }: Status): boolean => state?.terminated?.exitCode === 0;
+
+/** The first one that has not succeeded, or else the last one. Undefined until the kubelet reports it. */
+export const containerAtWork = (pod: Pod, steps: Steps): Status | undefined =>
+  statusesOf(pod, steps).find((status) => !hasSucceeded(status) || status.name === steps.at(-1));
+
+/** Nothing of ours will run any more. Containers of others possibly still do. */
+export const isOver = (pod: Pod, steps: Steps): boolean =>
+  containerAtWork(pod, steps)?.state?.terminated !== undefined ||
+  ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '');
+
+/** A Pod in which nothing of ours runs now, though something is left to do. */
+export interface Wait {
+  /** Milliseconds since the epoch. Absent if the kubelet does not say when the last container has ended. */
+  readonly since?: number;
+  /** One of our containers has done its work. */
+  readonly hasBegun: boolean;
+  /** What is wrong, in the words of Kubernetes. Empty while the Pod starts as usual. */
+  readonly words: string;
+  /** The container of another tool that must end or be ready first. */
+  readonly behind?: string;
+  /** What the Pod was made from. Empty for a Pod of an older operator. */
+  readonly settings: string;
+}
+
+export function waitOf(pod: Pod, steps: Steps): Wait | undefined {
+  const next = containerAtWork(pod, steps);
+  if (isOver(pod, steps) || next?.state?.running !== undefined) return undefined;
+  const done = statusesOf(pod, steps).filter(hasSucceeded);
+  const other = otherAhead(pod, steps);
+  return withoutUndefined<Wait>({
+    since: timeOf(pod, done.at(-1)),
+    hasBegun: done.length > 0,
+    words: whyUnscheduled(pod) ?? troubleOfOther(other) ?? whyWaiting(next),
+    behind: other?.name,
+    settings: settingsOf(pod),
+  });
+}
+
+function timeOf({ metadata }: Pod, last: Status | undefined): number | undefined {
+  const time = last === undefined ? metadata?.creationTimestamp : last.state?.terminated?.finishedAt;
+  return time ? milliseconds(time) : undefined;
+}
+
+const settingsOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
+
+/** A node group that grows on demand needs some minutes. */
+const startMs = 300_000;
+
+export const isLate = ({ since }: Pick<Wait, 'since'>, now: number): boolean =>
+  since !== undefined && now - since >= startMs;
+
+/** Why the Pod does not go on. Empty while that is as usual. */
+export function troubleOfWait(wait: Wait, now: number): string {
+  if (wait.words !== '' || !isLate(wait, now)) return wait.words;
+  return wait.behind === undefined
+    ? 'its volumes or its image are not ready'
+    : `it waits for the container ${wait.behind}`;
+}
+
+/** Another Pod is better, and no work that goes on is lost for it. */
+export const isCorrected = (wait: Wait, wanted: Pod, now: number): boolean =>
+  wait.settings !== settingsOf(wanted) && (!wait.hasBegun || troubleOfWait(wait, now) !== '');
+
+/** What an init container of another tool does wrong, so that ours do not start. */
+export const troubleOfOthers = (pod: Pod, steps: Steps): string | undefined => troubleOfOther(otherAhead(pod, steps));
+
+/** Init containers take their turns. A native sidecar has had its turn when it has started, and ends with the Pod. */
+function otherAhead(pod: Pod, steps: Steps): Status | undefined {
+  const sidecars = (pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
+  const hadTurn = (status: Status): boolean =>
+    sidecars.some(({ name }) => name === status.name)
+      ? status.started === true || isOver(pod, steps)
+      : hasSucceeded(status);
+  const first = pod.status?.initContainerStatuses?.find((status) => !hadTurn(status));
+  return first === undefined || steps.includes(first.name) ? undefined : first;
+}
+
+function troubleOfOther(other: Status | undefined): string | undefined {
+  if (other === undefined) return undefined;
+  const { exitCode } = other.state?.terminated ?? {};
+  if (exitCode !== undefined) return `the container ${other.name} ended with code ${String(exitCode)}`;
+  return whyWaiting(other) === '' ? undefined : `the container ${other.name} waits: ${whyWaiting(other)}`;
+}
+
+function whyUnscheduled(pod: Pod): string | undefined {
+  const scheduled = condition(pod, 'PodScheduled');
+  return scheduled?.status === 'False' ? (scheduled.message ?? scheduled.reason ?? 'the Pod has no node') : undefined;
+}
+
+function whyWaiting(status: Status | undefined): string {
+  const { reason = '', message } = status?.state?.waiting ?? {};
+  if (usual.has(reason)) return '';
+  return withoutUser(message) ?? [reason, message].filter((part) => part !== undefined).join(': ');
+}
+
+const usual: ReadonlySet<string> = new Set(['', 'ContainerCreating', 'PodInitializing']);
+
+/**
+ * The message of an agent that has failed, with what a person would hardly find out: a mesh with a CNI plugin redirects connections from the
+ * start of the Pod on, but a classic sidecar starts after the init containers. `ours`: all our containers.
+ */
+export function explained(pod: Pod, ours: Steps, { reason, message }: Refusal): string {
+  const { initContainerStatuses: first = [] } = pod.status ?? {};
+  const isEarly = first.some((each) => ours.includes(each.name) && (each.state?.terminated?.exitCode ?? 0) !== 0);
+  const late = pod.spec?.containers.find(({ name }) => !ours.includes(name));
+  if (reason !== 'StoreUnreachable' || !isEarly || late === undefined) return message;
+  return `The download comes before the sidecar ${late.name} starts: if that is a proxy, make it a native sidecar. ${message}`;
+}
+
+interface Refusal {
+  readonly reason: string;
+  readonly message: string;
+}

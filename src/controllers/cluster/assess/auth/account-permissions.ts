@@ -1,0 +1,62 @@
+// The permissions that the role of an account must have, and the changes that lead there. Pure.
+import { delegatedPrefixes, rangeOf, type Permission as Asked } from '../../../../crd/helpers/access.ts';
+import type { AuthChange, AuthEntry } from '../../../../etcd/auth.ts';
+import { isWithin } from '../../../../etcd/ranges.ts';
+import type { KnownAccount, Seen } from './accounts.ts';
+
+export type Permission = Extract<AuthEntry, { readonly kind: 'Permission' }>;
+
+export const permissionsFound = ({ found = [] }: KnownAccount): readonly Permission[] =>
+  found.filter((entry) => entry.kind === 'Permission');
+
+/** Without its EtcdUser, the spec of the cluster still says what an account can have at most. */
+export function permissionsAllowed({ cluster }: Seen, { asker, namespace, role }: KnownAccount): readonly Permission[] {
+  if (asker === 'gone') return [];
+  const prefixes = namespace === cluster.metadata?.namespace ? [''] : delegatedPrefixes(cluster, namespace);
+  const asked =
+    asker === 'unknown' ? prefixes.map((prefix): Asked => ({ access: 'ReadWrite', prefix })) : asker.access.permissions;
+  return merged(asked.map((each) => ({ kind: 'Permission', role, access: each.access, ...rangeOf(each) })));
+}
+
+/** What the account has, as far as it is still allowed. */
+export function permissionsKept(o: Seen, account: KnownAccount): readonly Permission[] {
+  const [allowed, found] = [permissionsAllowed(o, account), permissionsFound(account)];
+  const staying = found.filter((each) => isCovered(each, allowed));
+  return merged([...staying, ...allowed.filter((each) => isCovered(each, found) && !isCovered(each, staying))]);
+}
+
+const isCovered = (permission: Permission, others: readonly Permission[]): boolean =>
+  (permission.access === 'ReadWrite' ? ['Read', 'Write'] : [permission.access]).every((access) =>
+    isWithin(
+      permission,
+      others.filter((other) => other.access === access || other.access === 'ReadWrite'),
+    ),
+  );
+
+const placeOf = ({ key, rangeEnd }: Permission): string => `${String(key.length)} ${key}${rangeEnd}`;
+
+/** One permission for the same keys. */
+function merged(all: readonly Permission[]): readonly Permission[] {
+  const byPlace = new Map<string, Permission>();
+  for (const each of all) {
+    const { access } = byPlace.get(placeOf(each)) ?? each;
+    byPlace.set(placeOf(each), access === each.access ? each : { ...each, access: 'ReadWrite' });
+  }
+  return [...byPlace.values()];
+}
+
+/**
+ * New permissions come first, so keys that stay allowed never fail.
+ * If two ranges begin with one key, etcd can keep the old access beside the new one. Only a removal ends both.
+ */
+export function permissionChanges(account: KnownAccount, wanted: readonly Permission[]): readonly AuthChange[] {
+  const found = permissionsFound(account);
+  const added = wanted.flatMap((entry): AuthChange[] => {
+    const there = found.filter((each) => placeOf(each) === placeOf(entry));
+    if (there.length === 1 && there[0]?.access === entry.access) return [];
+    return [...(there.length > 1 ? [{ entry, isWanted: false }] : []), { entry, isWanted: true }];
+  });
+  const places = new Set(wanted.map(placeOf));
+  const over = merged(found).filter((each) => !places.has(placeOf(each)));
+  return [...added, ...over.map((entry) => ({ entry, isWanted: false }))];
+}

@@ -1,0 +1,102 @@
+// The accounts of EtcdUsers that etcd has, that the notes name, or that objects ask for, and which account has which name. Pure.
+import {
+  accountOf,
+  limitReached,
+  reservedNames,
+  roleOf,
+  usernamesOf,
+  type Account,
+} from '../../../../crd/helpers/accounts.ts';
+import type { Grant } from '../../../../crd/helpers/grants.ts';
+import type { AuthEntry } from '../../../../etcd/auth.ts';
+import { oncePerObject } from '../../../../values/memo.ts';
+import type { AskingUser } from '../../observed/auth/grants.ts';
+import type { Observed } from '../../observed/observed.ts';
+
+export type Seen = Pick<Observed, 'cluster' | 'members' | 'auth' | 'grants' | 'now' | 'earlier'>;
+
+export interface KnownAccount extends Account {
+  readonly role: string;
+  readonly isInEtcd: boolean;
+  readonly note: Grant | undefined;
+  /** `gone`: also if the EtcdUser now asks for another account. `unknown`: the operator cannot list its namespace. */
+  readonly asker: AskingUser | 'gone' | 'unknown';
+  /** Undefined: etcd has not answered. */
+  readonly found: readonly AuthEntry[] | undefined;
+}
+
+export const accountsInEtcd = ({ auth }: Pick<Observed, 'auth'>): readonly Account[] =>
+  (auth?.entries ?? []).flatMap((entry) => (entry.kind === 'Role' ? (accountOf(entry.role) ?? []) : []));
+
+const askedBy = ({ namespace, uid, access: { login, user } }: AskingUser): Account => ({ namespace, uid, login, user });
+
+/** In the order of their rights to a name: what etcd has, what is noted as free, and then the older EtcdUser. */
+export const accountsOf: (o: Seen) => readonly KnownAccount[] = oncePerObject((o) => {
+  if (o.grants === undefined) return [];
+  const { users, listed, skipped = [], notes, found } = o.grants;
+  const isListed = (namespace: string) =>
+    (listed === 'all' || listed.includes(namespace)) && !skipped.includes(namespace);
+  const byRole = <T extends Account>(all: readonly T[]) => new Map(all.map((each) => [roleOf(each), each]));
+  const [inEtcd, noted] = [byRole(accountsInEtcd(o)), byRole(notes?.grants ?? [])];
+  const askers = new Map(users.map((user) => [roleOf(askedBy(user)), user]));
+  const free = [...noted.values()].filter(({ taken }) => taken === undefined);
+  const asked = admitted(users, [...inEtcd.values(), ...noted.values()]);
+  return [...byRole([...inEtcd.values(), ...free, ...asked, ...noted.values()])].map(
+    ([role, { namespace, uid, login, user }]): KnownAccount => ({
+      namespace,
+      uid,
+      login,
+      user,
+      role,
+      isInEtcd: inEtcd.has(role),
+      note: noted.get(role),
+      asker: askers.get(role) ?? (isListed(namespace) ? 'gone' : 'unknown'),
+      found: found[role]?.entries,
+    }),
+  );
+});
+
+/** An EtcdUser that has a place keeps it. */
+function admitted(users: readonly AskingUser[], before: readonly Account[]): readonly Account[] {
+  const placed = new Map(before.map((account) => [account.uid, account]));
+  const all = [...placed.values()];
+  return users
+    .filter(({ access, isDeleting }) => access.refusal === undefined && isDeleting !== true)
+    .map(askedBy)
+    .filter(
+      (account) =>
+        placed.has(account.uid) || (limitReached(all, account.namespace) === undefined && all.push(account) > 0),
+    );
+}
+
+export const askerOf = ({ asker }: KnownAccount): AskingUser | undefined =>
+  typeof asker === 'string' ? undefined : asker;
+
+/** The names that `spec.auth.users` cannot have. */
+export function namesOfAccounts(o: Pick<Observed, 'auth' | 'grants'>): ReadonlySet<string> {
+  const noted = (o.grants?.notes?.grants ?? []).filter(({ taken }) => taken === undefined);
+  return new Set([...accountsInEtcd(o), ...noted].flatMap(usernamesOf).filter((name) => !reservedNames.includes(name)));
+}
+
+export const rolesOf = ({ found = [] }: KnownAccount, user: string): readonly string[] =>
+  found.flatMap((entry) => (entry.kind === 'UserRole' && entry.user === user ? entry.role : []));
+
+export const hasRole = (account: KnownAccount, user: string): boolean => rolesOf(account, user).includes(account.role);
+
+export const isRoleFound = ({ found = [] }: KnownAccount): boolean => found.some(({ kind }) => kind === 'Role');
+
+const usersFound = ({ found = [] }: KnownAccount): readonly string[] =>
+  found.flatMap((entry) => (entry.kind === 'User' ? entry.user : []));
+
+/** The role comes first and goes last. So a user without any role is what a crash has left. */
+export const ownUsers = (account: KnownAccount): readonly string[] =>
+  usersFound(account).filter(
+    (user) =>
+      isRoleFound(account) &&
+      !reservedNames.includes(user) &&
+      (hasRole(account, user) || rolesOf(account, user).length === 0),
+  );
+
+/** Somebody else has made a user with a name of the account. */
+export const strangersOf = (account: KnownAccount): readonly string[] =>
+  usersFound(account).filter((user) => !ownUsers(account).includes(user));

@@ -1,0 +1,258 @@
+// What differs between the users of etcd and those of the spec. The operator adds what is missing, and removes only what it has added. Pure.
+import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
+import {
+  accountRoles,
+  operatorUser,
+  rangeOfKey,
+  rangeOfPrefix,
+  type AuthEntry,
+  type AuthNames,
+} from '../../../../etcd/auth.ts';
+import { minorOf } from '../../../../etcd/versions.ts';
+import { claims, type ConfigMap } from '../../../../kube/objects.ts';
+import { same } from '../../../../values/same.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { authNotesName, clusterLabels, type ClusterName } from '../../desired/names.ts';
+import { ownedMetadata, ownerReferences } from '../../desired/user-fields.ts';
+import { nameOfPassword, notedVersion, type AuthNotes, type PasswordSecret } from '../../observed/auth/auth.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { namesOfAccounts } from './accounts.ts';
+import { latchedClusterID } from '../identity.ts';
+import { answerOf } from '../members.ts';
+import { faultOf, isResting, isTrimmed, staysTrimmed, trimmedIn, type Login } from './passwords.ts';
+
+type Seen = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes'>;
+
+const on: AuthEntry = { kind: 'Enabled' };
+const has = (entries: readonly AuthEntry[], entry: AuthEntry): boolean => entries.some((each) => same(each, entry));
+
+/** While etcd does not answer: as the status says. */
+export const isAuthOn = ({ auth, cluster }: Pick<Observed, 'auth' | 'cluster'>): boolean =>
+  auth === undefined ? cluster.status?.auth?.enabled === true : has(auth.entries, on);
+
+/** The data of a snapshot can have older users and passwords. */
+export function notesOf(o: Seen): AuthNotes {
+  const clusterID = latchedClusterID(o) ?? '';
+  const trimmed = trimmedIn(o.authNotes);
+  if (o.authNotes?.clusterID !== clusterID)
+    return {
+      clusterID,
+      made: madeBefore(o, clusterID),
+      passwords: {},
+      trimmed,
+      ...(o.authNotes?.operator === undefined ? {} : { operator: '' }),
+    };
+  const { uid: _, owners: __, ...notes } = o.authNotes;
+  return { ...notes, trimmed };
+}
+
+/** After a restore in place or a loss of quorum, the new etcd cluster has users of the old one, also some that the spec had removed. */
+function madeBefore({ cluster, authNotes }: Seen, clusterID: string): readonly AuthEntry[] {
+  const last = cluster.status?.recoveries?.at(-1);
+  const isSuccessor = last?.newClusterID === clusterID && authNotes?.clusterID === last.clusterID;
+  return isSuccessor ? [...authNotes.made, ...(authNotes.former ?? [])] : [];
+}
+
+/** Which users and roles the operator asks etcd for. */
+export function authNames(o: Seen): AuthNames {
+  const { auth } = o.cluster.spec;
+  const { made, operator } = notesOf(o);
+  const own = operator === undefined ? [] : [{ kind: 'User', user: operatorUser } as const];
+  const all = [...(auth === undefined ? [] : wantedEntries(auth)), ...made, ...own];
+  const namesOf = (entries: readonly string[]) => [...new Set(entries)].sort();
+  return {
+    users: namesOf(all.flatMap((entry) => ('user' in entry ? [entry.user] : []))),
+    roles: namesOf(all.flatMap((entry) => ('role' in entry ? [entry.role] : []))),
+  };
+}
+
+export interface PasswordChange {
+  readonly user: string;
+  /** Absent: a random password replaces that of a Secret which the spec no longer names. */
+  readonly secret?: PasswordSecret & { readonly version: string };
+  /** See `AuthNotes.trimmed`. */
+  readonly isTrimmed?: boolean;
+}
+
+export interface AuthChanges {
+  readonly added: readonly AuthEntry[];
+  readonly removed: readonly AuthEntry[];
+  readonly passwords: readonly PasswordChange[];
+}
+
+/** What to do about users and roles. Whether authentication is on is a question of its own. */
+export function authChanges(o: Observed): AuthChanges {
+  const { auth } = o.cluster.spec;
+  const found = o.auth?.entries ?? [];
+  // While authentication is on, etcd needs the user root.
+  const needed = isAuthOn(o) ? rootEntries : [];
+  const isFree = isOfNoAccount(o);
+  const wanted = auth === undefined ? needed : wantedEntries(auth).filter(isFree);
+  const added = auth === undefined ? [] : wanted.filter((entry) => !has(found, entry));
+  const { made } = notesOf(o);
+  const isOver = (entry: AuthEntry) =>
+    entry.kind !== 'Enabled' &&
+    made.some((each) => isSamePlace(each, entry)) &&
+    !has(wanted, entry) &&
+    // A permission for the same keys replaces this one.
+    !added.some((each) => isSamePlace(each, entry));
+  return {
+    added,
+    removed: found.filter(isFree).filter(isOver).sort(wholeLast),
+    passwords: passwordChanges(o, added).filter(({ user }) => isFree({ kind: 'User', user })),
+  };
+}
+
+/** The users and roles of EtcdUsers belong to the rule `grants` alone. */
+function isOfNoAccount(o: Observed): (entry: AuthEntry) => boolean {
+  const names = namesOfAccounts(o);
+  return (entry) =>
+    !('user' in entry && names.has(entry.user)) && !('role' in entry && entry.role.startsWith(accountRoles));
+}
+
+/** Two permissions for the same keys of a role are one, whatever they allow. */
+const isSamePlace = (a: AuthEntry, b: AuthEntry): boolean =>
+  a.kind === 'Permission' && b.kind === 'Permission' ? same({ ...a, access: b.access }, b) : same(a, b);
+
+const order = ['UserRole', 'User', 'Permission', 'Role', 'Enabled'] as const;
+const wholeLast = (a: AuthEntry, b: AuthEntry): number => order.indexOf(a.kind) - order.indexOf(b.kind);
+
+function passwordChanges(o: Observed, added: readonly AuthEntry[]): readonly PasswordChange[] {
+  const { auth } = o.cluster.spec;
+  if (auth === undefined) return [];
+  const notes = notesOf(o);
+  return loginsOf(auth).flatMap(({ user, secret }): PasswordChange[] => {
+    const noted = notedVersion(notes, user);
+    if (secret === undefined) return noted === undefined ? [] : [{ user }];
+    const version = o.auth?.passwords[nameOfPassword(secret)] ?? '';
+    const isSet = noted === version && !has(added, { kind: 'User', user });
+    if (isSet || faultOf(o, notes, { user, secret }) !== undefined || isResting(o, { user, secret })) return [];
+    return [{ user, secret: { ...secret, version }, isTrimmed: isTrimmed(notes, user) }];
+  });
+}
+
+/** The notes once these changes are made. */
+export function notesAfter(o: Seen, { added, removed, passwords }: AuthChanges): AuthNotes {
+  const notes = notesOf(o);
+  const isKept = (entry: AuthEntry) =>
+    !has(removed, entry) &&
+    (has(o.auth?.entries ?? [], entry) || has(added, entry) || (entry.kind === 'Enabled' && wantsAuth(o)));
+  const others = notes.made.filter((entry) => !added.some((each) => isSamePlace(each, entry)));
+  const made = [...others, ...added].filter(isKept);
+  const users = (o.cluster.spec.auth === undefined ? [] : loginsOf(o.cluster.spec.auth)).map(({ user }) => user);
+  const before = Object.entries(notes.passwords).filter(
+    ([user]) => users.includes(user) && !passwords.some((each) => each.user === user),
+  );
+  const set = passwords.flatMap(({ user, secret }) => (secret === undefined ? [] : [[user, secret.version] as const]));
+  const { switchedAt } = notes;
+  const former = [...(notes.former ?? []), ...removed].filter(
+    (entry, i, all) => !has(made, entry) && !has(all.slice(0, i), entry),
+  );
+  return {
+    clusterID: notes.clusterID,
+    made,
+    ...(former.length === 0 ? {} : { former }),
+    passwords: Object.fromEntries([...before, ...set]),
+    trimmed: loginsWithSecret(o)
+      .filter((login) => isTrimmed(notes, login.user) && staysTrimmed(o, login))
+      .map(({ user }) => user),
+    ...withoutUndefined({ operator: notes.operator }),
+    ...(switchedAt === undefined || !wantsAuth(o) ? {} : { switchedAt }),
+  };
+}
+
+export const wantsAuth = ({ cluster }: Pick<Observed, 'cluster'>): boolean => cluster.spec.auth?.enabled === true;
+
+/** The spec says so, or no longer asks for what the operator has turned on. By hand, authentication stays on. */
+export const isAuthOver = (o: Seen): boolean =>
+  isAuthOn(o) && !wantsAuth(o) && (o.cluster.spec.auth !== undefined || has(notesOf(o).made, on));
+
+export const loginsWithSecret = ({ cluster: { spec } }: Pick<Observed, 'cluster'>): readonly Login[] =>
+  (spec.auth === undefined ? [] : loginsOf(spec.auth)).flatMap(({ user, secret }) =>
+    secret === undefined ? [] : [{ user, secret }],
+  );
+
+/** With a password that a newer member writes, anybody can log in at members of etcd 3.4. */
+export function isBetween34And35(o: Pick<Observed, 'members'>): boolean {
+  const versions = o.members.flatMap((m) => [m.latch.version, answerOf(m)?.version]);
+  const minors = new Set(versions.flatMap((version) => (version === undefined ? [] : [minorOf(version)])));
+  return minors.has('3.4') && minors.size > 1;
+}
+
+/** No client has ever reached the cluster: it is new. So clients wait until authentication is on, unless members must first restart with TLS. */
+export function awaitsAuth(o: Seen): boolean {
+  const { auth, history = [], plan } = o.cluster.status ?? {};
+  const wasSettled = [plan, ...history].some((each) => each?.kind === 'Settled');
+  const isOpen = wasSettled || auth !== undefined || o.members.some(({ pod }) => pod?.inQuorum === true);
+  const lacksTLS = o.members.some(({ pod }) => pod !== undefined && (pod.tls?.client ?? 'Off') === 'Off');
+  return wantsAuth(o) && !isAuthOn(o) && !isOpen && !lacksTLS;
+}
+
+/** The spec has users, or the operator has added some earlier. */
+export const hasUsers = (o: Seen): boolean => o.cluster.spec.auth !== undefined || notesOf(o).made.length > 0;
+
+// The users and roles that the spec asks for, and the ConfigMap with the notes about them.
+
+type Auth = NonNullable<EtcdClusterSpec['auth']>;
+type Role = NonNullable<Auth['roles']>[number];
+
+/** etcd turns authentication on only with this user. Where members ask for certificates, the operator is this user. */
+export const rootEntries: readonly AuthEntry[] = [
+  { kind: 'Role', role: 'root' },
+  { kind: 'User', user: 'root' },
+  { kind: 'UserRole', user: 'root', role: 'root' },
+];
+
+/** In the order in which etcd accepts them. Whether authentication is on is not among them. */
+const wantedEntries = ({ roles = [], users = [] }: Auth): readonly AuthEntry[] => [
+  ...rootEntries,
+  ...roles.flatMap(entriesOfRole),
+  ...users.flatMap(({ name: user, roles: own = [] }): AuthEntry[] => [
+    { kind: 'User', user },
+    ...own.map((role): AuthEntry => ({ kind: 'UserRole', user, role })),
+  ]),
+];
+
+const entriesOfRole = ({ name: role, permissions = [] }: Role): AuthEntry[] => [
+  { kind: 'Role', role },
+  ...permissions
+    .map(({ access, key, rangeEnd, prefix }): Permission => {
+      const range = key === undefined ? rangeOfPrefix(prefix ?? '') : rangeOfKey(key, rangeEnd);
+      return { kind: 'Permission', role, access, ...range };
+    })
+    .reduce<readonly Permission[]>(together, []),
+];
+
+type Permission = Extract<AuthEntry, { readonly kind: 'Permission' }>;
+
+/** etcd keeps one permission for the same keys of a role. */
+function together(all: readonly Permission[], next: Permission): readonly Permission[] {
+  const same = all.findIndex(({ key, rangeEnd }) => key === next.key && rangeEnd === next.rangeEnd);
+  const before = all[same];
+  if (before === undefined) return [...all, next];
+  return before.access === next.access ? all : all.with(same, { ...before, access: 'ReadWrite' });
+}
+
+/** Each user of the spec, with the Secret that has the password. */
+const loginsOf = ({ rootPasswordSecret, users = [] }: Auth) => [
+  { user: 'root', secret: rootPasswordSecret },
+  ...users.map(({ name, passwordSecret }) => ({ user: name, secret: passwordSecret })),
+];
+
+export interface PVC {
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** The PVCs own the notes as well: a cluster that continues with their data has the same users. */
+export function authNotes(cluster: ClusterName, pvcs: readonly PVC[], data: NonNullable<ConfigMap['data']>): ConfigMap {
+  const metadata = ownedMetadata(cluster, authNotesName(cluster.name), clusterLabels(cluster));
+  const { apiVersion, kind } = claims;
+  const owners = pvcs.map(({ name, uid }) => ({ apiVersion, kind, name, uid }));
+  return {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: { ...metadata, ownerReferences: [...ownerReferences(cluster), ...owners] },
+    data,
+  };
+}

@@ -1,0 +1,76 @@
+// Whether the operator gets into etcd with its password, and which members must ask for a certificate until then. Pure.
+// Danger avoided: a member that knows the operator neither by a certificate nor by a password, or that asks its clients for neither.
+// Why a new Pod is the way back in: docs/decisions/0017-users.md
+import { operatorUser } from '../../../../etcd/auth.ts';
+import { wantedTLS } from '../../desired/tls.ts';
+import type { Member } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { awaitsAuth, isAuthOn, isBetween34And35, notesOf, wantsAuth } from './auth.ts';
+
+export type Seen = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes' | 'login'>;
+
+const wantsNoCertificates = ({ cluster: { spec } }: Pick<Seen, 'cluster'>): boolean =>
+  spec.tls?.client.requireCertificate === false;
+
+/** The spec asks for authentication with passwords alone. */
+export const wantsLogin = (o: Pick<Seen, 'cluster'>): boolean =>
+  wantsAuth(o) && wantsNoCertificates(o) && wantedTLS(o.cluster.spec).client !== 'Off';
+
+/** The operator has created its user, or has begun to. */
+export const hasLogin = ({ authNotes }: Seen): boolean => authNotes?.operator !== undefined;
+
+/** Otherwise somebody has turned authentication on by hand, and only a certificate lets the operator in. */
+const usesLogin = (o: Seen): boolean => wantsAuth(o) || hasLogin(o);
+
+/** This etcd cluster has got the password that the Secret has now, and no member has refused it since. */
+export const isLoginReady = (o: Seen): boolean =>
+  o.login !== undefined && o.login.version !== '' && o.login.version === notesOf(o).operator;
+
+export const lacksCertificates = ({ pod }: Member): boolean => pod?.withoutCertificates === true;
+
+/** Also after the spec has changed, until the last member asks for certificates or authentication is off. */
+export const needsLogin = (o: Seen): boolean =>
+  wantsLogin(o) || (o.members.some(lacksCertificates) && (awaitsAuth(o) || (hasLogin(o) && isAuthOn(o))));
+
+/** An earlier CRD allowed this name. Such a user has a password that an application knows, so it must never get the role root. */
+export const isNameTaken = ({ cluster }: Seen): boolean =>
+  cluster.spec.auth?.users?.some(({ name }) => name === operatorUser) === true;
+
+/** The spec asks for no certificates, but the next Pod of this member has to. A member that runs without them stays so: its clients have none. */
+export const mustAskForCertificate = (o: Seen, m: Member | undefined): boolean =>
+  !isOfCopy(m) && (awaitsUsers(o) || awaitsPassword(o, m));
+
+/** Clients must get in right after the takeover. The operator then gets in with the password of root. */
+const isOfCopy = (m: Member | undefined): boolean => m?.latch.standby === 'Follows';
+
+function awaitsPassword(o: Seen, m: Member | undefined): boolean {
+  if (!wantsNoCertificates(o) || isLoginReady(o) || keepsOldPassword(o)) return false;
+  if (m !== undefined && lacksCertificates(m) && usesLogin(o)) return false;
+  return isAuthOn(o) || hasLogin(o) || (wantsAuth(o) && hasEarlierUsers(o));
+}
+
+/** Until authentication is on, only certificates protect the keys: those of a cluster that has asked for them so far, or those of a snapshot. */
+function awaitsUsers(o: Seen): boolean {
+  if (!wantsLogin(o) || isAuthOn(o) || o.members.some(lacksCertificates)) return false;
+  return isRestored(o) || o.members.some(({ pod }) => (pod?.tls?.client ?? 'Off') !== 'Off');
+}
+
+const isRestored = ({ members }: Seen): boolean => members.some(({ latch }) => latch.restored !== undefined);
+
+/** No password changes during this upgrade, and it could not end while a member waits for one. */
+const keepsOldPassword = (o: Seen): boolean => isBetween34And35(o) && (notesOf(o).operator ?? '') !== '';
+
+/** Before a member answers, nobody knows whether its data has authentication on. */
+const hasEarlierUsers = (o: Seen): boolean =>
+  isRestored(o) || o.authNotes?.made.some(({ kind }) => kind === 'Enabled') === true;
+
+/** The Pod asks for certificates only to let the operator in, while clients use other members without any. */
+export const isForOperatorOnly = (o: Seen, { pod }: Member): boolean =>
+  pod?.letsOperatorIn === true &&
+  wantsLogin(o) &&
+  !awaitsUsers(o) &&
+  (isLoginReady(o) || (o.members.some(lacksCertificates) && !isBetween34And35(o)));
+
+/** The member would know the operator by a password, and accepts none. */
+export const locksOut = (o: Seen, m: Member): boolean =>
+  m.answer.asksForUser === true && lacksCertificates(m) && usesLogin(o);

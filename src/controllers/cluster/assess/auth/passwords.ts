@@ -1,0 +1,66 @@
+// Which passwords the operator cannot set, and why. Pure.
+import { minorOf } from '../../../../etcd/versions.ts';
+import type { PasswordFlaw } from '../../../../values/password.ts';
+import {
+  nameOfPassword,
+  notedVersion,
+  type AuthNotes,
+  type PasswordSecret,
+  type RefusedPassword,
+} from '../../observed/auth/auth.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { answerOf } from '../members.ts';
+
+type Seen = Pick<Observed, 'members' | 'auth'>;
+
+export interface Login {
+  readonly user: string;
+  readonly secret: PasswordSecret;
+}
+
+export type PasswordFault = 'NoSecret' | 'NoKey' | Exclude<PasswordFlaw, 'LineBreak'>;
+
+export const flawsIn = ({ auth }: Seen, secret: PasswordSecret): readonly PasswordFlaw[] =>
+  auth?.flaws?.[nameOfPassword(secret)] ?? [];
+
+/** What the Secret alone shows. */
+export function faultOf(o: Seen, notes: AuthNotes, { user, secret }: Login): PasswordFault | undefined {
+  const version = o.auth?.passwords[nameOfPassword(secret)];
+  const flaws = flawsIn(o, secret);
+  if (version === undefined) return 'NoSecret';
+  if (version === '') return flaws.find((flaw) => flaw === 'Empty' || flaw === 'NoText') ?? 'NoKey';
+  const possiblyFits = notedVersion(notes, user) === version || isTrimmed(notes, user) || runsOnePatchOf34(o);
+  return flaws.includes('TooLong') && !possiblyFits ? 'TooLong' : undefined;
+}
+
+/** Early patches of 3.4 take a long password, and later ones refuse it. Each member decides alone, so all must run the same. */
+function runsOnePatchOf34({ members }: Seen): boolean {
+  const [version = '', ...others] = new Set(members.flatMap((m) => answerOf(m)?.version ?? m.latch.version ?? []));
+  return minorOf(version) === '3.4' && others.length === 0;
+}
+
+/** Notes without the list are from 0.1.0. */
+export const trimmedIn = (notes: AuthNotes | undefined): readonly string[] =>
+  notes?.trimmed ?? Object.keys(notes?.passwords ?? {});
+
+export const isTrimmed = (notes: AuthNotes, user: string): boolean => trimmedIn(notes).includes(user);
+
+/** With a password that has no line break, the application no longer depends on the difference. */
+export const staysTrimmed = (o: Seen, { secret }: Login): boolean =>
+  (o.auth?.passwords[nameOfPassword(secret)] ?? '') === '' || flawsIn(o, secret).includes('LineBreak');
+
+type Remembered = Pick<Observed, 'auth' | 'earlier' | 'now'>;
+
+/** etcd has refused this version of the Secret. */
+export const refusalOf = ({ auth, earlier }: Remembered, { user, secret }: Login): RefusedPassword | undefined =>
+  earlier?.passwordsRefused?.find(
+    (each) => each.user === user && each.version === auth?.passwords[nameOfPassword(secret)],
+  );
+
+/** Each pause is as long as all before it: a short refusal ends soon, and a lasting one leaves the status steady. */
+export function isResting(o: Remembered, login: Login): boolean {
+  const refusal = refusalOf(o, login);
+  return refusal !== undefined && o.now < refusal.at + Math.max(firstPauseMs, refusal.at - refusal.since);
+}
+
+const firstPauseMs = 10_000;

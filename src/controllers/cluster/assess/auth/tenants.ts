@@ -1,0 +1,22 @@
+// Whether EtcdUsers of other namespaces have a login, or had one from a CA that members still trust. Pure.
+import type { EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
+import { milliseconds, rfc3339 } from '../../../../values/time.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { accountsInEtcd } from './accounts.ts';
+
+/** By the notes, and by etcd: somebody can have deleted the notes. */
+export function namespacesOfTenants(o: Observed): readonly string[] {
+  const accounts = [...(o.grants?.notes?.grants ?? []), ...accountsInEtcd(o)];
+  return [...new Set(accounts.map(({ namespace }) => namespace))]
+    .filter((namespace) => namespace !== o.cluster.metadata?.namespace)
+    .sort();
+}
+
+/** Nothing else remembers that a certificate has left the namespace. */
+export function tenantsStatus(o: Observed): EtcdClusterStatus['tenants'] {
+  const { tenants: before } = { ...o.cluster.status };
+  const present = namespacesOfTenants(o).length > 0;
+  if (present !== (before?.present ?? false)) return { present, sinceTime: rfc3339(o.now) };
+  if (before === undefined || present) return before;
+  return (o.certificates?.trustingSince ?? 0) > milliseconds(before.sinceTime) ? undefined : before;
+}

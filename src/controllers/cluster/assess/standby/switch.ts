@@ -1,0 +1,58 @@
+// How far a switch is, and which Pods belong to its source. Pure.
+import type { SwitchState } from '../../../../agent/protocol/feed-task.ts';
+import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { OldPod } from '../../observed/standby/source-objects.ts';
+
+type Noted = Pick<Observed, 'cluster'>;
+
+/** The note of a switch that has begun, and is neither complete nor taken back. */
+export function openSwitch({ cluster: { status } }: Noted): SwitchStatus | undefined {
+  return status?.switch?.completionTime === undefined ? status?.switch : undefined;
+}
+
+export const isSwitchOpen = (o: Noted): boolean => openSwitch(o) !== undefined;
+
+/** For the feeder. A later EtcdOperation can have the same name. */
+export const switchID = ({ operation, askedTime }: SwitchStatus): string => `${operation}@${askedTime}`;
+
+/** Undefined if the feeder does not answer, or has had no order for this switch since its start. */
+export function feederOn(o: Observed, note: SwitchStatus): SwitchState | undefined {
+  const state = o.standby?.state?.switch;
+  return state?.operation === switchID(note) ? state : undefined;
+}
+
+/** The addresses that answer with the cluster ID of the source. */
+export const answering = (o: Observed): readonly string[] => [
+  ...new Set((o.standby?.state?.answering ?? []).map(({ address }) => address)),
+];
+
+/** The address of a node says nothing about which of its Pods has answered. */
+export const answeringPods = (o: Observed): readonly OldPod[] =>
+  (o.old?.pods ?? []).filter(
+    ({ hasNodeAddress, addresses }) => !hasNodeAddress && answering(o).some((each) => addresses.includes(each)),
+  );
+
+/** Addresses of members of the source that have no Pod in this namespace. A member also answers at the address of its Service. */
+export function answeringElsewhere(o: Observed): readonly string[] {
+  const all = o.standby?.state?.answering ?? [];
+  const ofPods = answeringPods(o).flatMap(({ addresses }) => addresses);
+  const inPods = all.filter(({ address }) => ofPods.includes(address)).map(({ memberID }) => memberID);
+  return [...new Set(all.filter(({ memberID }) => !inPods.includes(memberID)).map(({ address }) => address))];
+}
+
+/** Whoever creates the Pod again. A paused EtcdCluster creates nothing. */
+export function activeOwner({ old }: Observed, { owner }: OldPod): OldPod['owner'] {
+  return owner?.uid === old?.cluster?.uid && old?.cluster?.isPaused === true ? undefined : owner;
+}
+
+/** Without a PVC, the data ends with the Pod. With an owner, the next Pod can start empty, or with the data of an old snapshot. */
+export const canBeDeleted = (o: Observed, pod: OldPod): boolean => pod.hasPVC && activeOwner(o, pod) === undefined;
+
+/** The revision of the source, if that has accepted writes after the last one that the copy has. */
+export function lateRevision(o: Observed, last: number | undefined): number | undefined {
+  const source = o.standby?.state?.source;
+  if (last === undefined || source === undefined) return undefined;
+  const isSource = source.clusterID === o.cluster.status?.standby?.sourceClusterID;
+  return isSource && Number(source.revision) > last ? Number(source.revision) : undefined;
+}

@@ -1,0 +1,127 @@
+// The feeder of a copy: its Pod, and the Service at which members and restore Pods find it. Pure.
+import type { V1PodSpec } from '@kubernetes/client-node';
+import { feederFolders, feederPort, sourcePasswordFile, type FeedTask } from '../../../../agent/protocol/feed-task.ts';
+import { agentContainer, memberFolder } from '../../../../agent/protocol/task.ts';
+import type { EtcdClusterSpec, Standby } from '../../../../crd/schema/etcdcluster.ts';
+import { annotations, labels } from '../../../../crd/labels.ts';
+import { sizes } from '../../../../crd/schema/patterns.ts';
+import { tlsNames } from '../../../../crd/tls-names.ts';
+import { peerScheme, type MemberTLS } from '../../../../etcd/tls-arguments.ts';
+import type { Raw, Service } from '../../../../kube/objects.ts';
+import { hash } from '../../../../values/hash.ts';
+import { agentContainerOf, secret, type Mounted, type Program } from '../../../agent-pod/container.ts';
+import { agentPod, leavingDeadNodes, variantsOf, type PodVariants } from '../../../agent-pod/pod.ts';
+import { feederName, type ClusterName } from '../names.ts';
+import { ownedMetadata, ownerReferences } from '../user-fields.ts';
+
+type Endpoints = NonNullable<Standby['endpoints']>;
+
+export interface FeederInput {
+  readonly cluster: ClusterName;
+  readonly spec: EtcdClusterSpec;
+  readonly endpoints: Endpoints;
+  /** Of the members. */
+  readonly tls: MemberTLS;
+  readonly program: Program;
+  readonly number: number;
+  /** Of the Secret with the key. The kubelet would bring a new key into a running Pod only after a minute. */
+  readonly secretUID: string;
+}
+
+/** Without the UID of the cluster: no other Service and no PodDisruptionBudget selects such a Pod. */
+export const feederLabels = ({ name }: ClusterName): Record<string, string> => ({
+  [labels.name]: 'etcd-feeder',
+  [labels.managedBy]: 'etcd-operator',
+  [labels.cluster]: name,
+  [labels.feeds]: name,
+});
+
+/** The name has the number, because a Pod on a dead node keeps its name. No container restarts, so no two processes have the same number. */
+export function feederPods(input: FeederInput): PodVariants {
+  const { cluster, spec, endpoints, program, number, secretUID } = input;
+  const work = workOf(input);
+  const metadata = {
+    name: `${feederName(cluster.name)}-${String(number)}`,
+    namespace: cluster.namespace,
+    labels: { ...feederLabels(cluster), [labels.feeder]: String(number) },
+    annotations: { [annotations.podHash]: hash([sourceOf(endpoints), clientNames(input), secretUID]) },
+    ownerReferences: ownerReferences(cluster),
+  };
+  const { pullSecrets } = program;
+  return variantsOf(spec, (stands) => leavingDeadNodes(agentPod({ spec, metadata, work, pullSecrets, stands })));
+}
+
+const sourceOf = ({ urls, username, passwordSecret, tlsSecret }: Endpoints): FeedTask['source'] => ({
+  urls,
+  ...(passwordSecret === undefined ? {} : { username }),
+  ...(tlsSecret === undefined ? {} : { hasTLS: true }),
+});
+
+/** The names by which clients of the old Services can know the source. Only a certificate has names. */
+function clientNames({ cluster: { namespace, domain }, spec, endpoints }: FeederInput): readonly string[] {
+  if (!endpoints.urls.some((url) => url.startsWith('https:'))) return [];
+  const ends = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.${domain}`];
+  return (spec.standby?.services ?? []).flatMap((name) => ends.map((end) => `${name}${end}`));
+}
+
+function workOf(input: FeederInput): Raw<V1PodSpec> {
+  const { cluster, spec, endpoints, tls, program, number } = input;
+  const names = tlsNames(cluster.name);
+  const mounted = [
+    ...feederKey(cluster),
+    ...passwordOf(endpoints),
+    ...secret('source-tls', endpoints.tlsSecret, feederFolders.sourceTLS),
+    // The certificate of the members has the name of each Service in the namespace.
+    ...secret('peer', tls.peer === 'Off' ? undefined : names.peer, feederFolders.peer, false),
+    ...secret('member', tls.client === 'Off' ? undefined : names.operator, memberFolder, false),
+    { volume: { name: 'work', emptyDir: {} }, mount: { name: 'work', mountPath: feederFolders.work } },
+  ];
+  const task: FeedTask = { kind: 'Feed', number, source: sourceOf(endpoints), clientNames: clientNames(input) };
+  const mounts = mounted.map(({ mount }) => mount);
+  return {
+    volumes: mounted.map(({ volume }) => volume),
+    containers: [agentContainerOf({ name: agentContainer, program, spec, task, mounts })],
+  };
+}
+
+export const feederKey = ({ name }: ClusterName): readonly Mounted[] =>
+  secret('feeder', feederName(name), feederFolders.key, false);
+
+/** Only this key: the Secret of another chart has more. */
+const passwordOf = ({ passwordSecret: { name, key } = { name: '', key: '' } }: Endpoints): readonly Mounted[] =>
+  secret('source-password', name === '' ? undefined : name, feederFolders.password).map(({ volume, mount }) => ({
+    volume: { ...volume, secret: { ...volume.secret, items: [{ key, path: sourcePasswordFile }] } },
+    mount,
+  }));
+
+export const feederHost = ({ name, namespace, domain }: ClusterName): string =>
+  `${feederName(name)}.${namespace}.svc.${domain}`;
+
+/** Equal URLs would give the votes equal IDs. */
+export const votePorts = Array.from({ length: Math.max(...sizes) }, (_, i) => ({
+  name: `feeder-${String(i + 1)}`,
+  port: feederPort + i + 1,
+}));
+
+/** As many as the copy has members. So the members alone are no quorum: they elect no leader, and accept no write. */
+export const votesOf = (cluster: ClusterName, tls: MemberTLS, members: number) =>
+  votePorts
+    .slice(0, members)
+    .map(({ name, port }) => ({ name, peerURL: `${peerScheme(tls)}//${feederHost(cluster)}:${String(port)}` }));
+
+/** Selects one number, so the members never talk to two feeders. The Pod of an agent is never ready. */
+export const desiredFeederService = (cluster: ClusterName, number: number): Service => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: ownedMetadata(cluster, feederName(cluster.name), feederLabels(cluster)),
+  spec: {
+    type: 'ClusterIP',
+    publishNotReadyAddresses: true,
+    selector: { [labels.feeds]: cluster.name, [labels.feeder]: String(number) },
+    ports: [{ name: 'control', port: feederPort }, ...votePorts].map((each) => ({
+      ...each,
+      targetPort: each.port,
+      protocol: 'TCP',
+    })),
+  },
+});

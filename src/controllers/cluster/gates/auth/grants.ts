@@ -1,0 +1,151 @@
+// What the status of a cluster says about its EtcdUsers. These are only warnings: no EtcdUser stalls a cluster. Pure.
+import { maxUserBytes } from '../../../../crd/helpers/accounts.ts';
+import { delegatedPrefixes } from '../../../../crd/helpers/access.ts';
+import { seedName } from '../../../../crd/helpers/grants.ts';
+import type { Reason } from '../../../../crd/reasons.ts';
+import { accountRoles } from '../../../../etcd/auth.ts';
+import { listedShortly, quoted, withFullStop } from '../../../../values/sentence.ts';
+import { inMiB } from '../../../../values/size-of.ts';
+import { accountsOf, askerOf, namesOfAccounts, strangersOf, type KnownAccount } from '../../assess/auth/accounts.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { isHibernated, isPaused } from '../../assess/wanted.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { kubectl } from '../commands.ts';
+
+interface Words {
+  readonly reason: Reason;
+  readonly message: string;
+  readonly action: string;
+}
+
+export const grantWarnings = (o: Observed): readonly Words[] =>
+  [openGateway, keptAccess, refusedStep, unusableSeed, unknownUsers, sharedName, reservedRole, openPrefix].flatMap(
+    (check) => check(o) ?? [],
+  );
+
+const hasAccess = ({ isInEtcd, note }: KnownAccount): boolean =>
+  isInEtcd || (note !== undefined && note.taken === undefined);
+
+const nameOf = (account: KnownAccount): string =>
+  `${account.namespace}/${askerOf(account)?.name ?? account.note?.name ?? account.uid}`;
+
+const namesOf = (accounts: readonly KnownAccount[]): string => listedShortly(accounts.map(nameOf), 2);
+
+function isRevoked({ cluster }: Observed, { asker, namespace }: KnownAccount): boolean {
+  if (asker === 'gone') return true;
+  if (asker !== 'unknown') return ['NotDelegated', 'OutsideDelegation'].includes(asker.access.refusal?.reason ?? '');
+  return namespace !== cluster.metadata?.namespace && delegatedPrefixes(cluster, namespace).length === 0;
+}
+
+function keptAccess(o: Observed): Words | undefined {
+  const all = o.grants !== undefined && (isPaused(o) || isHibernated(o)) ? accountsOf(o).filter(hasAccess) : [];
+  if (all.length === 0) return undefined;
+  const [revoked, others] = [all.filter((each) => isRevoked(o, each)), all.filter((each) => !isRevoked(o, each))];
+  const first =
+    revoked.length === 0 ? '' : `EtcdUsers that are deleted or not delegated still have access: ${namesOf(revoked)}. `;
+  const rest = others.length === 0 ? '' : `These EtcdUsers keep their access: ${namesOf(others)}.`;
+  const how = isPaused(o) ? 'end the pause' : 'set spec.size above 0';
+  return {
+    reason: 'UsersKeepAccess',
+    message: `${first}${rest}`.trim(),
+    action: `To end the access of an EtcdUser, ${how}. All names: ${kubectl(o, `get configmap ${clusterName(o).name}-grants -o yaml`)}.`,
+  };
+}
+
+function refusedStep({ grants, earlier }: Observed): Words | undefined {
+  const [first] = grants === undefined ? [] : (earlier?.refusedAside ?? []);
+  return (
+    first && {
+      reason: 'UsersNotUpdated',
+      message: `A change for EtcdUsers has failed (${quoted(first.target)}): ${withFullStop(first.message)}`,
+      action:
+        'Fix what the message names: a quota, a policy or a missing permission. The operator tries again every 30 s.',
+    }
+  );
+}
+
+function unusableSeed(o: Observed): Words | undefined {
+  if (typeof o.grants?.seed !== 'object' || o.grants.seed.isUsable) return undefined;
+  const name = seedName(clusterName(o).name);
+  return {
+    reason: 'UsersNotUpdated',
+    message: `EtcdUsers get no new passwords: Secret ${name} has no seed of 32 bytes.`,
+    action: `Run ${kubectl(o, `delete secret ${name}`)}. The operator then creates a new seed, and replaces all passwords.`,
+  };
+}
+
+function unknownUsers(o: Observed): Words | undefined {
+  const unknown = accountsOf(o).filter((account) => account.asker === 'unknown' && hasAccess(account));
+  if (unknown.length === 0) return undefined;
+  const remedy = unknown.some(({ namespace }) => o.grants?.skipped?.includes(namespace) === true)
+    ? `The EtcdUsers of one namespace must take at most ${inMiB(maxUserBytes)}: delete some, or their large annotations.`
+    : 'Let the operator watch their namespaces, and list EtcdUsers there.';
+  return {
+    reason: 'UsersNotUpdated',
+    message: `The operator cannot list these EtcdUsers, so they keep their access also after a deletion: ${namesOf(unknown)}.`,
+    action: `${remedy} Or remove the namespaces from spec.auth.delegations.`,
+  };
+}
+
+function sharedName(o: Observed): Words | undefined {
+  const held = namesOfAccounts(o);
+  const ofSpec = o.cluster.spec.auth?.users?.find(({ name }) => held.has(name))?.name;
+  if (ofSpec !== undefined)
+    return {
+      reason: 'UserNameTaken',
+      message: `User ${quoted(ofSpec)} of spec.auth.users gets no roles and no login: an EtcdUser has this name.`,
+      action: 'Choose another name in spec.auth.users, or delete the EtcdUser.',
+    };
+  const hindered = accountsOf(o).find(
+    (account) => account.note?.given !== undefined && strangersOf(account).length > 0,
+  );
+  return (
+    hindered && {
+      reason: 'UserNameTaken',
+      message: `EtcdUser ${nameOf(hindered)} gets no new password: somebody else has created the user ${quoted(strangersOf(hindered).join())}.`,
+      action: 'Delete this user with etcdctl.',
+    }
+  );
+}
+
+function reservedRole({ cluster }: Observed): Words | undefined {
+  const index = (cluster.spec.auth?.roles ?? []).findIndex(({ name }) => name.startsWith(accountRoles));
+  if (index < 0) return undefined;
+  return {
+    reason: 'UserNameTaken',
+    message: `The operator leaves a role of spec.auth.roles out: names that start with ${accountRoles} belong to EtcdUsers.`,
+    action: `Choose another spec.auth.roles[${String(index)}].name.`,
+  };
+}
+
+/** The certificate beside a password names no user, so the gateway lets it in. That of a former tenant stays valid. */
+const hasNamelessCertificates = (o: Observed): boolean =>
+  o.cluster.spec.tls?.client.requireCertificate === true &&
+  (o.cluster.status?.tenants !== undefined || accountsOf(o).some(({ login }) => login === 'Password'));
+
+function openGateway(o: Observed): Words | undefined {
+  const users = o.cluster.spec.auth?.users ?? [];
+  const index = users.findIndex(({ name, roles = [] }) => name === 'server' && roles.length > 0);
+  if (index < 0 || !hasNamelessCertificates(o)) return undefined;
+  return {
+    reason: 'GatewayHasRights',
+    message:
+      'EtcdUsers with a password can use the roles of the user server: the JSON gateway of etcd acts as this user for a call without a login.',
+    action: `Choose another spec.auth.users[${String(index)}].name.`,
+  };
+}
+
+/** After a name of a namespace, each sign of such names can belong to a longer one. */
+const hasNoEnd = /(?:[\p{L}\p{N}]|\{namespace\}[-a-z0-9]*)$/u;
+
+function openPrefix({ cluster }: Observed): Words | undefined {
+  const delegations = cluster.spec.auth?.delegations ?? [];
+  const index = delegations.findIndex(({ prefix }) => hasNoEnd.test(prefix));
+  const prefix = delegations[index]?.prefix;
+  if (prefix === undefined) return undefined;
+  return {
+    reason: 'PrefixWithoutEnd',
+    message: `The delegated prefix ${quoted(prefix)} has no end, so it also opens longer names, as /shop opens /shopping/.`,
+    action: `End spec.auth.delegations[${String(index)}].prefix with a slash.`,
+  };
+}

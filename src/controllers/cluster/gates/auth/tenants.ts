@@ -1,0 +1,37 @@
+// What the status says when a spec ends both the delegations and authentication. Pure.
+// Danger avoided: without authentication, the certificate of a tenant opens the keys of all others.
+import { listedShortly } from '../../../../values/sentence.ts';
+import { isAuthOn } from '../../assess/auth/auth.ts';
+import { namespacesOfTenants } from '../../assess/auth/tenants.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { wait, type Held } from '../rule.ts';
+
+const replaceCA =
+  'Replace the CA with an EtcdOperation of type RotateCertificates. Until that is complete, keep spec.auth.enabled true.';
+
+/** The rule `grants` removes them, because no delegation is left. */
+export function waitForTenants(o: Observed): Held | undefined {
+  const namespaces = namespacesOfTenants(o);
+  if (namespaces.length === 0) return undefined;
+  return wait(
+    'WaitingForAuthentication',
+    `Authentication stays on while EtcdUsers of other namespaces have users in etcd: ${listedShortly(namespaces, 1)}.`,
+    {
+      next: 'The operator removes these users, and then turns authentication off. Their certificates then open all keys.',
+      action: replaceCA,
+    },
+  );
+}
+
+/** Where clients need no certificate, everybody has all rights. */
+export function formerTenants(o: Observed) {
+  const { spec, status } = o.cluster;
+  const needsCertificate = spec.tls?.client.mode === 'Require' && spec.tls.client.requireCertificate;
+  if (status?.tenants === undefined || status.auth === undefined || isAuthOn(o) || !needsCertificate) return undefined;
+  return {
+    reason: 'TenantsHaveAllRights',
+    message:
+      'Former EtcdUsers of other namespaces can use all keys: authentication is off, and members still trust the CA of their certificates.',
+    action: replaceCA,
+  } as const;
+}

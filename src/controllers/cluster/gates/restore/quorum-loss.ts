@@ -1,0 +1,118 @@
+// After a loss of quorum: who decides that the cluster continues without members that are lost, and the command for that. Pure.
+import type { EtcdOperationSpec } from '../../../../crd/schema/etcdoperation.ts';
+import { apiVersion, etcdOperations } from '../../../../crd/kinds.ts';
+import { noteFor, type OperationNote } from '../../../../crd/helpers/operation-note.ts';
+import {
+  isLaterOutage,
+  overlooked,
+  whyNotRecovered,
+  type DataLeft,
+  type RecoveryAsked,
+} from '../../../../crd/helpers/recovery.ts';
+import type { Restore } from '../../../../crd/schema/restore.ts';
+import { durationMs } from '../../../../values/duration.ts';
+import { same } from '../../../../values/same.ts';
+import { shellWord } from '../../../../values/shell-word.ts';
+import { milliseconds } from '../../../../values/time.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { presumedVoters } from '../../assess/members.ts';
+import { dataLeft, hasNewWrites, isLeaderless } from '../../assess/survivor.ts';
+import { acceptedTasks } from '../../assess/wanted.ts';
+import { isDoubted } from '../../observed/latch.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { Task } from '../../observed/operation.ts';
+
+export type Decision = RecoveryAsked & OperationNote;
+
+/** A person decides with an EtcdOperation: the last one that can begin. The spec decides only where all other members are lost for good. */
+export function decisionOf(o: Observed): Decision | undefined {
+  const task = acceptedTasks(o, 'RecoverQuorum').findLast((each) => canBegin(o, each));
+  if (task === undefined) return isDue(o) ? {} : undefined;
+  const { survivor, givenUp } = task.spec;
+  return { ...noteFor(task), survivor, givenUp };
+}
+
+function canBegin(o: Observed, { spec, acceptedAt = o.now }: Task): boolean {
+  const { status } = o.cluster;
+  if (spec.clusterID !== status?.clusterID || isLaterOutage(status, acceptedAt)) return false;
+  const left = dataLeft(o);
+  return whyNotRecovered(left, spec) === undefined && overlooked(left, spec, sinceOf(o, left), acceptedAt).length === 0;
+}
+
+/** Since when these members are the survivors, with this data. The status is one observation behind. */
+function sinceOf(o: Observed, left: DataLeft): number {
+  const { survivors = [], sinceTime = '' } = o.cluster.status?.quorumLoss ?? {};
+  const reported = survivors.map(({ name }) => name);
+  return same(reported, left.survivors) && !hasNewWrites(o) ? milliseconds(sinceTime) : o.now;
+}
+
+/** When the spec decides. Undefined: never. */
+export function dueAt(o: Observed): number | undefined {
+  const { spec, status } = o.cluster;
+  const { quorumLoss } = spec.recovery;
+  const since = status?.quorumLoss?.sinceTime;
+  return quorumLoss === undefined || quorumLoss.policy === 'Manual' || since === undefined || isForPerson(o)
+    ? undefined
+    : milliseconds(since) + durationMs(quorumLoss.after);
+}
+
+const isForPerson = (o: Observed): boolean => isOnlyLearnerLeft(o) || isLeaderless(o) || isDataInDoubt(o);
+
+/** The right data can be in a shorter log than the wrong data. */
+const isDataInDoubt = (o: Observed): boolean =>
+  o.members.some(({ name, latch }) => isDoubted(latch) && dataLeft(o).survivors.includes(name));
+
+/** The learner has perhaps copied only a part of the data. So a person decides. */
+function isOnlyLearnerLeft(o: Observed): boolean {
+  const { survivors } = dataLeft(o);
+  return survivors.length > 0 && !presumedVoters(o).some(({ name }) => survivors.includes(name));
+}
+
+const isDue = (o: Observed): boolean => o.now >= (dueAt(o) ?? Infinity);
+
+/** Where no member has data, a snapshot is all that is left. */
+export function isSnapshotDue(o: Observed): boolean {
+  if (o.cluster.spec.recovery.quorumLoss?.policy !== 'Snapshot' || !isDue(o)) return false;
+  const { survivors, away, lost } = dataLeft(o);
+  return lost.length > 0 && survivors.length + away.length === 0 && newestPVC(o) === undefined;
+}
+
+/** The old PVC, if no snapshot has newer data. Undefined also until the operator has read the snapshots. */
+export function newestPVC(o: Observed): string | undefined {
+  const { lastResort, isLastResortOld = lastResort === 'None' } = o.restore ?? {};
+  return isLastResortOld ? dataLeft(o).oldPVC : undefined;
+}
+
+export const lastSnapshot = ({ restore }: Observed): Restore | undefined =>
+  restore?.lastResort === 'None' ? undefined : restore?.lastResort;
+
+/** The command with which the cluster goes back to its last snapshot. */
+export function restoreCommand(o: Observed): string | undefined {
+  const [restore, clusterID] = [lastSnapshot(o), o.cluster.status?.clusterID];
+  if (restore === undefined || clusterID === undefined) return undefined;
+  return createOperation(o, { type: 'Restore', clusterID, restore });
+}
+
+/** The command with which the cluster continues. Undefined where none helps. */
+export function recoverCommand(o: Observed, left: DataLeft, asked: RecoveryAsked = {}): string | undefined {
+  const clusterID = o.cluster.status?.clusterID;
+  if (clusterID === undefined || whyNotRecovered(left, asked) !== undefined) return undefined;
+  const { survivor, givenUp } = asked;
+  const named = withoutUndefined<Partial<EtcdOperationSpec>>({ survivor, givenUp: givenUp && [...givenUp] });
+  return createOperation(o, { type: 'RecoverQuorum', clusterID, ...named });
+}
+
+function createOperation(o: Observed, spec: Partial<EtcdOperationSpec>): string {
+  const { name, namespace } = clusterName(o);
+  const operation = {
+    apiVersion,
+    kind: etcdOperations.kind,
+    metadata: { generateName: `${name}-` },
+    spec: { clusterName: name, ...spec },
+  };
+  const json = JSON.stringify(operation);
+  // The `echo` of zsh and dash interprets backslashes.
+  const print = json.includes('\\') ? 'printf %s' : 'echo';
+  return `\`${print} ${shellWord(json)} | kubectl -n ${namespace} create -f -\``;
+}

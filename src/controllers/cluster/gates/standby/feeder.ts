@@ -1,0 +1,189 @@
+// Keeps one feeder for a copy: its Secret, its Service and its Pod. Pure.
+// Danger avoided: two feeders with the same number lead with the same term, and mix their entries.
+import { feederPort, type FeederState } from '../../../../agent/protocol/feed-task.ts';
+import { panicsOnAuthStatus } from '../../../../etcd/rpc-versions.ts';
+import type { Service } from '../../../../kube/objects.ts';
+import { withFullStop } from '../../../../values/sentence.ts';
+import { milliseconds } from '../../../../values/time.ts';
+import type { PodVariants } from '../../../agent-pod/pod.ts';
+import { isLate, troubleOfWait } from '../../../agent-pod/state.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { copyMembers, delayOf, isCopy, isSwitching } from '../../assess/standby/standby.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import { desiredFeederService, feederPods } from '../../desired/standby/feeder.ts';
+import { feederName } from '../../desired/names.ts';
+import { addedSelectors } from '../../desired/services.ts';
+import { notedTLS, wantedTLS } from '../../desired/tls.ts';
+import { fieldNamesOn, isAsDesired, removedFields, withInherited } from '../../desired/user-fields.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { hasSameTask, madeFrom, type FeederPod, type StandbyFacts } from '../../observed/standby/standby.ts';
+import type { Step } from '../../steps/step.ts';
+import { kubectl } from '../commands.ts';
+import { unknownImage } from '../restore/restore.ts';
+import { act, actIfAny, stalled, wait, type Verdict } from '../rule.ts';
+
+/** Undefined if a feeder answers, or if none is needed and none exists. */
+export function keepFeeder(o: Observed): Verdict | undefined {
+  const { standby } = o;
+  if (standby === undefined) return undefined;
+  if (!needsFeeder(o)) return removeFeeder(o, standby);
+  return keepSecret(o, standby) ?? keepPod(o, standby) ?? keepService(o, standby) ?? waitForAnswer(o, standby);
+}
+
+/** After the takeover, the feeder watches the source until the switch is complete. */
+export function needsFeeder(o: Observed): boolean {
+  const { spec, status } = o.cluster;
+  if (spec.standby === undefined) return (o.standby?.pods ?? []).length > 0 && isOpen(status?.switch);
+  return isSwitching(o) || (isCopy(o) ? !isHibernated(o) : isOpen(status?.switch));
+}
+
+const isOpen = (noted: { readonly completionTime?: string } | undefined): boolean =>
+  noted !== undefined && noted.completionTime === undefined;
+
+const nameOf = (o: Observed): string => feederName(clusterName(o).name);
+const serviceOf = (o: Observed): Service | undefined => o.services.find(({ metadata }) => metadata?.name === nameOf(o));
+
+export const deleteFeeder = ({ name, uid, deleting }: FeederPod): Step[] =>
+  deleting ? [] : [{ kind: 'DeleteFeeder', name, uid }];
+
+/** What is left of the feeder. */
+export function feederRemains(o: Observed, { pods, secret }: StandbyFacts): readonly Step[] {
+  const { uid, ownerReferences = [] } = serviceOf(o)?.metadata ?? {};
+  const isOurs = uid !== undefined && ownerReferences.some((owner) => owner.uid === clusterName(o).uid);
+  return [
+    ...pods.flatMap(deleteFeeder),
+    ...(isOurs ? [{ kind: 'DeleteService', member: nameOf(o), uid } as const] : []),
+    ...(secret?.isOurs === true ? [{ kind: 'DeleteFeederKey', uid: secret.uid } as const] : []),
+  ];
+}
+
+function removeFeeder(o: Observed, standby: StandbyFacts): Verdict | undefined {
+  const message = 'The operator deletes the feeder, with its Service and its Secret.';
+  const doing = actIfAny('DeletingFeeder', message, feederRemains(o, standby));
+  return doing && { ...doing, yields: true };
+}
+
+const impact = 'The copy gets no data';
+
+function keepSecret(o: Observed, { secret }: StandbyFacts): Verdict | undefined {
+  const message = `The operator creates Secret ${nameOf(o)} with a random key for the feeder.`;
+  if (secret === undefined) return act('StartingFeeder', message, [{ kind: 'CreateFeederKey' }]);
+  if (secret.isOurs)
+    return secret.isUsable ? undefined : act('StartingFeeder', message, [{ kind: 'DeleteFeederKey', uid: secret.uid }]);
+  return stalled('NameTaken', `${impact}: Secret ${nameOf(o)} does not belong to this cluster.`, {
+    action: `If nothing needs the Secret, run ${kubectl(o, `delete secret ${nameOf(o)}`)}. Otherwise give the EtcdCluster another name.`,
+  });
+}
+
+/** Undefined if the operator cannot make one. */
+function wantedPods(o: Observed, { program, secret }: StandbyFacts, number: number): PodVariants | undefined {
+  const { spec } = o.cluster;
+  const endpoints = spec.standby?.endpoints;
+  if (program === undefined || endpoints === undefined) return undefined;
+  const first = copyMembers(o).find(({ claim }) => claim !== undefined);
+  const tls = first === undefined ? wantedTLS(spec) : notedTLS(first.latch);
+  return feederPods({ cluster: clusterName(o), spec, endpoints, tls, program, number, secretUID: secret?.uid ?? '' });
+}
+
+/** A feeder that fails at once does not get a new Pod more often. */
+const pauseMs = 10_000;
+
+/** The Pod can be deleted, and the status can be lost. */
+const lastNumber = ({ cluster }: Observed, pod: FeederPod | undefined): number =>
+  Math.max(cluster.status?.standby?.feeder ?? 0, pod?.number ?? 0);
+
+function keepPod(o: Observed, standby: StandbyFacts): Verdict | undefined {
+  const [pod, ...earlier] = standby.pods;
+  const number = lastNumber(o, pod) + 1;
+  const pods = wantedPods(o, standby, number);
+  if (pods === undefined) return pod === undefined ? unknownImage(impact, []) : undefined;
+  const why = pod === undefined ? '' : whyReplaced(o, pod, pods);
+  if (why === undefined)
+    return actIfAny('StartingFeeder', 'The operator deletes an earlier feeder.', earlier.flatMap(deleteFeeder));
+  const message = `${why}The operator creates feeder ${String(number)}, which copies the source to the members.`;
+  const steps: Step[] = [...standby.pods.flatMap(deleteFeeder), { kind: 'CreateFeeder', number, pods }];
+  return pauseAfter(o, pod) ?? actIfAny('StartingFeeder', message, steps);
+}
+
+function pauseAfter(o: Observed, pod: FeederPod | undefined): Verdict | undefined {
+  if (pod?.end === undefined || pod.deleting || isSwitching(o) || o.now >= pod.createdAt + pauseMs) return undefined;
+  return wait('WaitingForFeeder', `${impact}: the feeder has ended: ${withFullStop(pod.end)}`, {
+    next: 'The operator starts another feeder.',
+    action: `If this repeats, run ${kubectl(o, `logs ${pod.name}`)}. spec.backup.agent.resources has the limits of the feeder.`,
+    until: pod.createdAt + pauseMs,
+  });
+}
+
+/** The next feeder has higher terms, so the members ignore one that still runs on a dead node. */
+function whyReplaced(o: Observed, pod: FeederPod, wanted: PodVariants): string | undefined {
+  if (pod.deleting) return '';
+  if (pod.end !== undefined) return `The feeder has ended: ${withFullStop(pod.end.slice(0, 80))} `;
+  if (o.nodes[pod.node ?? '']?.ready === false) return `Node ${pod.node ?? ''} of the feeder is not ready. `;
+  const isKept = pod.madeFrom === madeFrom(wanted.pod) || (hasSameTask(pod, wanted.pod) && isIrreplaceable(o));
+  return isKept ? undefined : 'The settings of the feeder have changed. ';
+}
+
+/**
+ * The feeder works, and has what its successor would lack: the snapshot that the members are restored from, the writes since, or the connection to a fenced
+ * source. So another image, as after an upgrade of the operator, waits.
+ */
+function isIrreplaceable(o: Observed): boolean {
+  const state = o.standby?.state;
+  if (state === undefined || state.halt !== undefined) return false;
+  if (isOpen(o.cluster.status?.switch)) return state.switch?.failure === undefined;
+  return !endangersSource(state) && hasUnfedData(state, delayOf(o));
+}
+
+function hasUnfedData({ base, trouble }: FeederState, delayMs = Infinity): boolean {
+  // The members of a new copy are unreachable until they have started.
+  if (base !== undefined) return [undefined, 'MembersUnreachable'].includes(trouble?.cause);
+  return trouble === undefined && delayMs > caughtUpMs;
+}
+
+/** The source has possibly compacted older writes, so only the spool of this feeder has them. */
+const caughtUpMs = 10_000;
+
+/** A feeder of an earlier release crashes such a source as soon as its owner upgrades one member to 3.5. */
+const endangersSource = ({ source }: FeederState): boolean =>
+  source !== undefined && panicsOnAuthStatus(source.version);
+
+function keepService(o: Observed, { pods: [pod] }: StandbyFacts): Verdict | undefined {
+  const service = desiredFeederService(clusterName(o), pod?.number ?? 0);
+  const live = serviceOf(o);
+  const message = `The operator points Service ${nameOf(o)} at the feeder.`;
+  if (live === undefined) return act('StartingFeeder', message, [{ kind: 'ApplyService', service }]);
+  const added = addedSelectors(live, service);
+  if (isAsDesired(live, service) && added.length === 0) return undefined;
+  const without = removedFields(fieldNamesOn(live), withInherited(clusterName(o)));
+  const uid = live.metadata?.uid ?? '';
+  return act('StartingFeeder', message, [{ kind: 'ApplyService', service, uid, without, addedSelectors: added }]);
+}
+
+/** Node.js needs some seconds on a busy node. */
+const startMs = 60_000;
+
+/** One answer that is late needs no person. */
+function silentSince({ cluster: { status }, now }: Observed): number {
+  const { reason, sinceTime = '' } = status?.plan ?? {};
+  if (reason === 'FeederStuck') return 0;
+  return reason === 'WaitingForFeeder' ? milliseconds(sinceTime) : now;
+}
+
+function waitForAnswer(o: Observed, { pods: [pod], state, silence = 'no answer' }: StandbyFacts): Verdict | undefined {
+  if (state !== undefined || pod === undefined) return undefined;
+  if (pod.running === undefined) return waitForStart(o, pod);
+  if (o.now - Math.max(pod.running.since, silentSince(o)) < startMs)
+    return wait('WaitingForFeeder', `${impact} until the feeder answers.`);
+  return stalled('FeederStuck', `The operator cannot ask the feeder how far the copy is: ${withFullStop(silence)}`, {
+    action: `Look for a NetworkPolicy that blocks port ${String(feederPort)} of the Pod. For another feeder, run ${kubectl(o, `delete pod ${pod.name}`)}.`,
+  });
+}
+
+function waitForStart(o: Observed, { name, wait: waiting }: FeederPod): Verdict {
+  const trouble = waiting === undefined ? '' : troubleOfWait(waiting, o.now);
+  const message = `${impact} until the Pod ${name} runs${trouble === '' ? '.' : `: ${withFullStop(trouble)}`}`;
+  if (waiting === undefined || !isLate(waiting, o.now)) return wait('WaitingForFeeder', message);
+  return stalled('FeederStuck', message, {
+    action: `Run ${kubectl(o, `describe pod ${name}`)}. spec.backup.agent has the settings of this Pod.`,
+  });
+}

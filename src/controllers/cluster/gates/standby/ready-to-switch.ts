@@ -1,0 +1,288 @@
+// All that a copy lacks for a switch, each with what to do. The condition ReadyToSwitch has the whole list, and a switch begins only without one.
+import type { FeederState, SourceState } from '../../../../agent/protocol/feed-task.ts';
+import { fenceRoles } from '../../../../etcd/auth.ts';
+import { checksRightsWhileCorruptFrom } from '../../../../etcd/vulnerabilities.ts';
+import { exactBytes } from '../../../../values/quantity.ts';
+import { listedShortly, quoted, withFullStop } from '../../../../values/sentence.ts';
+import { shellWord } from '../../../../values/shell-word.ts';
+import { isUnchecked } from '../../assess/comparison.ts';
+import { lostNames } from '../../assess/standby/copy-losses.ts';
+import { isLatched, latchedClusterID } from '../../assess/identity.ts';
+import { differs } from '../../assess/outdated.ts';
+import { copyMembers, copyState, delayOf, followAll } from '../../assess/standby/standby.ts';
+import { answeringElsewhere, answeringPods } from '../../assess/standby/switch.ts';
+import { currentTLS } from '../../assess/tls.ts';
+import { isBeingDeleted, isPaused, specProblems } from '../../assess/wanted.ts';
+import { quotaOf } from '../../desired/arguments.ts';
+import { wantedTLS } from '../../desired/tls.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { copySpace } from '../copy-space.ts';
+import {
+  howToStop,
+  leftBehind,
+  ownedPods,
+  podNames,
+  serviceObstacles,
+  strangers,
+  unpausedSource,
+  type Obstacle,
+} from './source-objects.ts';
+import { howToRaiseQuota } from './source.ts';
+
+/** What the user must change comes first, and what ends by itself last. */
+export function obstaclesOf(o: Observed): readonly Obstacle[] {
+  const { state } = o.standby ?? {};
+  const source = state?.source;
+  return [
+    ...interruptions(o),
+    ...troubles(state),
+    ...schemes(o),
+    ...(source === undefined
+      ? []
+      : [...findings(source), ...alarms(o, source), ...quota(o, source), ...users(o, source), ...rootPassword(o)]),
+    ...serviceObstacles(o),
+    ...strangers(o),
+    ...unpausedSource(o),
+    ...ownedPods(o),
+    ...copySpace(o),
+    ...progress(o, state),
+  ];
+}
+
+const when = (isSo: boolean, reason: string, message: string, action: string): readonly Obstacle[] =>
+  isSo ? [{ reason, message, action }] : [];
+
+/** A switch that has begun is taken back for these. */
+export const interruptions = (o: Observed): readonly Obstacle[] => [
+  ...when(isBeingDeleted(o), 'Deleting', 'This cluster is being deleted.', ''),
+  ...when(isPaused(o), 'Paused', 'This cluster is paused.', 'End the pause.'),
+  ...when(o.cluster.spec.size === 0, 'Hibernated', 'This cluster has the size 0.', 'Set spec.size.'),
+  ...when(specProblems(o).length > 0, 'InvalidSpec', 'The spec is invalid.', 'The condition Stalled says why.'),
+];
+
+const troubles = (state: FeederState | undefined): readonly Obstacle[] =>
+  [state?.halt, state?.trouble]
+    .filter((each) => each !== undefined)
+    .map(({ message }) => ({ reason: 'NotFollowing', message: withFullStop(message), action: 'See status.plan.' }));
+
+const movesClients = ({ cluster: { spec } }: Observed): boolean => (spec.standby?.services ?? []).length > 0;
+
+/** Clients behind a Service that moves keep their URL. Members must serve it now, and also after the next rollout. */
+function schemes(o: Observed): readonly Obstacle[] {
+  const { spec } = o.cluster;
+  if (!movesClients(o)) return [];
+  const modes = [wantedTLS(spec), ...copyMembers(o).map(currentTLS)].map(({ client }) => client);
+  return spec.standby?.endpoints?.urls[0]?.startsWith('https:') === true
+    ? when(
+        modes.includes('Off'),
+        'SchemeDiffers',
+        'Clients of the source use https, and the members have only http.',
+        'Set spec.tls.client.mode to Require.',
+      )
+    : when(
+        modes.includes('Require'),
+        'SchemeDiffers',
+        'Clients of the source use http, and the members refuse that.',
+        'Set spec.tls.client.mode to Allow.',
+      );
+}
+
+const findings = ({ findings: all = [] }: SourceState): readonly Obstacle[] =>
+  all.map(({ cause, message }) => ({
+    reason: cause,
+    message,
+    action: cause === 'CheckFailed' ? 'The feeder retries.' : '',
+  }));
+
+function alarms(o: Observed, { alarms: raised, fencedFor }: SourceState): readonly Obstacle[] {
+  const others = fencedFor.filter((id) => id !== latchedClusterID(o));
+  return [
+    ...when(
+      others.length > 0,
+      'SourceHasAlarm',
+      `The etcd cluster ${listedShortly(others.map(quoted))} takes over from the source, or has taken over.`,
+      `Follow that cluster instead. Only if it has never accepted a write, run \`etcdctl alarm disarm\` and \`etcdctl role delete ${shellWord(`${fenceRoles}${others[0] ?? ''}`)}\` at the source.`,
+    ),
+    ...when(
+      raised.includes('Corrupt'),
+      'SourceHasAlarm',
+      'The source has the alarm CORRUPT: its members have different data.',
+      'Replace the damaged member there, and run `etcdctl alarm disarm`.',
+    ),
+    ...when(
+      raised.includes('NoSpace'),
+      'SourceHasAlarm',
+      'The source has the alarm NOSPACE.',
+      'Compact and defragment it, and run `etcdctl alarm disarm` there.',
+    ),
+  ];
+}
+
+function quota({ cluster: { spec } }: Observed, { quota: needed = 0 }: SourceState): readonly Obstacle[] {
+  return when(
+    (quotaOf(spec) ?? Infinity) < needed,
+    'QuotaTooSmall',
+    `The source has a quota of ${exactBytes(needed)}, and this cluster would stop writes earlier.`,
+    howToRaiseQuota(needed),
+  );
+}
+
+/** After the takeover, the operator does what `spec.auth` says. */
+function users(o: Observed, { hasAuth }: SourceState): readonly Obstacle[] {
+  const enabled = o.cluster.spec.auth?.enabled;
+  return hasAuth
+    ? when(
+        enabled === false,
+        'AuthDiffers',
+        'The source asks clients for a user, and this cluster would let everybody in.',
+        'Set spec.auth.enabled to true.',
+      )
+    : when(
+        enabled === true && movesClients(o),
+        'AuthDiffers',
+        'Clients of the source have no user, and this cluster would refuse them.',
+        'Set spec.auth.enabled to false until the clients log in.',
+      );
+}
+
+/** The only password that is known to be right is the one that the feeder logs in with. */
+function rootSecrets({ cluster: { spec }, standby }: Observed) {
+  const { username, passwordSecret } = spec.standby?.endpoints ?? {};
+  const { enabled, rootPasswordSecret } = spec.auth ?? {};
+  const hasAuth = standby?.state?.source?.hasAuth;
+  return {
+    wanted: enabled === true && hasAuth === true ? rootPasswordSecret : undefined,
+    proven: username === 'root' ? passwordSecret : undefined,
+  };
+}
+
+function rootPassword(o: Observed): readonly Obstacle[] {
+  const { wanted, proven } = rootSecrets(o);
+  return when(
+    wanted !== undefined && proven !== undefined && (wanted.name !== proven.name || wanted.key !== proven.key),
+    'AuthDiffers',
+    'After the takeover, root would get the password of another Secret, and its clients could be locked out.',
+    'Give spec.auth.rootPasswordSecret the name and key of spec.standby.endpoints.passwordSecret until the switch is complete.',
+  );
+}
+
+function uncheckedPassword(o: Observed): readonly string[] {
+  const { wanted, proven } = rootSecrets(o);
+  return wanted === undefined || proven !== undefined
+    ? []
+    : [
+        `After the takeover, root gets the password in Secret ${wanted.name}. Make sure that it is the one of the source.`,
+      ];
+}
+
+/** The members must get all of this while the source accepts no writes. The feeder looks at the source once a second. */
+const mostBehindMs = 3_000;
+
+function progress(o: Observed, state: FeederState | undefined): readonly Obstacle[] {
+  const wait = 'Wait: status.plan says what the operator does.';
+  const { compared, hasUsers } = copyState(o) ?? {};
+  if (o.standby?.phase !== 'Following' || !followAll(o))
+    return when(true, 'NotFollowing', 'The members do not follow the source yet.', wait);
+  return [
+    ...when(
+      (delayOf(o) ?? Infinity) > mostBehindMs,
+      'Behind',
+      'The members are more than 3 s behind the source.',
+      'Wait. If status.standby.behind grows, give them more CPU or faster disks.',
+    ),
+    ...when(!isSourceSeen(state), 'CheckingSource', 'The feeder has not finished its checks of the source.', 'Wait.'),
+    ...when(
+      compared === undefined,
+      'NotCompared',
+      'The data was not compared with that of the source yet.',
+      'Wait. If this stays, let the source compact less often.',
+    ),
+    ...when(hasUsers !== true, 'UsersDiffer', 'The members lack the last changes of users and roles.', 'Wait.'),
+    ...unreadyMembers(o),
+    ...when(!hasSpec(o), 'MembersOutdated', 'The members do not have the current spec yet.', wait),
+  ];
+}
+
+const isSourceSeen = (state: FeederState | undefined): boolean =>
+  state?.source?.findings !== undefined && (state.answering ?? []).length > 0;
+
+/** Otherwise the operator would restart members right after the takeover, or keep clients away from them. */
+function hasSpec(o: Observed): boolean {
+  const { size, version } = o.cluster.spec;
+  const done = copyMembers(o).filter(
+    (m) => isLatched(m) && !isUnchecked(o, m) && !differs(o, m, version ?? m.latch.version),
+  );
+  return done.length === size;
+}
+
+/** Services lead only to Pods whose probes succeed. */
+export function unreadyMembers(o: Observed): readonly Obstacle[] {
+  const unready = copyMembers(o).filter(({ pod }) => pod?.containersReady !== true || pod.deleting);
+  const names = [...new Set([...unready.map(({ name }) => name), ...lostNames(o)])];
+  return when(
+    names.length > 0,
+    'MembersNotReady',
+    `Clients could not use ${listedShortly(names)}.`,
+    'Wait: status.members says why.',
+  );
+}
+
+const uncheckedNotes = {
+  V2Keys:
+    'Keys of the v2 API were not checked: the client port of the source serves no HTTP. If the source runs with --enable-v2, make sure that it has none.',
+  Quota:
+    'The quota of the source was not checked: its client port serves no metrics. Make sure that spec.etcd.backendQuota is at least as large.',
+} as const;
+
+/** No obstacle: the feeder keeps its connection, and an address does not tell whether a health check is behind it. */
+function sharedAddress(o: Observed): readonly string[] {
+  const [url, ...others] = new Set((o.standby?.state?.answering ?? []).map((each) => each.url));
+  if (url === undefined || others.length > 0 || answeringPods(o).length > 0) return [];
+  return [
+    `The feeder reaches the source only at ${url}. If a load balancer there checks /health, a feeder cannot reconnect during a switch. Add the members' URLs to spec.standby.endpoints.urls.`,
+  ];
+}
+
+function uncheckedRights({ standby }: Observed): readonly string[] {
+  const { hasAuth, skipsRightsBehindFence } = standby?.state?.source ?? {};
+  if (hasAuth !== true || skipsRightsBehindFence !== true) return [];
+  return [
+    `While a switch blocks its writes, a source before etcd ${checksRightsWhileCorruptFrom} lets any client change users. No such change is copied. Upgrade the source first, or stop it right after the takeover.`,
+  ];
+}
+
+/** A source with users or TLS protects its data. Without peer TLS, the members and the votes of the feeder accept raft messages from anybody. */
+function openPeerPorts({ cluster: { spec }, standby }: Observed): readonly string[] {
+  const hasTLS = spec.standby?.endpoints?.urls.some((url) => url.startsWith('https:')) === true;
+  if (wantedTLS(spec).peer === 'On' || !(hasTLS || standby?.state?.source?.hasAuth === true)) return [];
+  return [
+    'Everybody who can reach the peer ports of this copy can read and change its data, which the source protects with users or TLS. Set spec.tls.peer.mode to Require. The copy then begins again.',
+  ];
+}
+
+/** What stops no switch, and is left to the user. */
+export function tasksAfterwards(o: Observed): readonly string[] {
+  const kept = answeringPods(o).filter(({ hasPVC }) => !hasPVC);
+  const elsewhere = answeringElsewhere(o);
+  return [
+    ...(kept.length === 0
+      ? []
+      : [
+          `The operator does not delete ${podNames(kept)}: without a PVC, the data ends with the Pod. Right after the takeover, ${howToStop(o, kept)}.`,
+        ]),
+    ...(elsewhere.length === 0
+      ? []
+      : [
+          `The operator cannot stop the source at ${listedShortly(elsewhere.toSorted())}. Stop it right after the takeover.`,
+        ]),
+    ...uncheckedPassword(o),
+    ...uncheckedRights(o),
+    ...openPeerPorts(o),
+    ...(o.standby?.state?.source?.unchecked ?? []).map((what) => uncheckedNotes[what]),
+    ...sharedAddress(o),
+    ...leftBehind(o),
+    ...(movesClients(o)
+      ? []
+      : ['No client moves by itself (spec.standby.services): give them the address in status.endpoint.']),
+  ];
+}

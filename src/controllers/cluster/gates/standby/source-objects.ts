@@ -1,0 +1,137 @@
+// What the Services, the Pods and the EtcdCluster of a source must be like before a switch, each with what the user does about it. Pure.
+import { etcdClusters, group } from '../../../../crd/kinds.ts';
+import { annotations } from '../../../../crd/labels.ts';
+import { isObjectName } from '../../../../crd/schema/patterns.ts';
+import { clientPort, metricsPort, peerPort } from '../../../../etcd/arguments.ts';
+import { listedShortly, quoted } from '../../../../values/sentence.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { activeOwner, answering, answeringPods } from '../../assess/standby/switch.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { isEtcdCluster, type OldPod, type OldService, type Owner } from '../../observed/standby/source-objects.ts';
+import { kubectl } from '../commands.ts';
+
+/** `reason`: of the condition ReadyToSwitch. */
+export interface Obstacle {
+  readonly reason: string;
+  readonly message: string;
+  readonly action: string;
+}
+
+const ourPorts = ['client', 'peer', 'metrics', ...[clientPort, peerPort, metricsPort].map(String)];
+const leaveOut = 'Remove it from spec.standby.services, and give its clients the address in status.endpoint.';
+
+export const serviceObstacles = (o: Observed): readonly Obstacle[] =>
+  [...new Set(o.cluster.spec.standby?.services)].flatMap((name) => {
+    const service = o.old?.services.find((each) => each.name === name);
+    const action = 'Correct spec.standby.services.';
+    if (service !== undefined) return whyUnfit(o, service) ?? [];
+    return {
+      reason: 'ServiceNotFound',
+      message: `Namespace ${clusterName(o).namespace} has no Service ${name}.`,
+      action,
+    };
+  });
+
+export function whyUnfit(o: Observed, { name, type, targets, owners }: OldService): Obstacle | undefined {
+  const unfit = (why: string, action: string) => ({
+    reason: 'ServiceUnfit',
+    message: `Service ${name} ${why}.`,
+    action,
+  });
+  if (owners.some(({ uid }) => uid === clusterName(o).uid))
+    return unfit('belongs to this cluster', 'Name the Service of the source in spec.standby.services.');
+  if (type === 'Headless') return unfit('is headless, so its clients use the names or addresses of old Pods', leaveOut);
+  if (type === 'ExternalName') return unfit('has the type ExternalName, and so no selector', leaveOut);
+  const lacking = targets.filter((target) => !ourPorts.includes(target));
+  if (lacking.length === 0) return undefined;
+  return unfit(
+    `leads to a port that the new members lack: ${listedShortly(lacking)}`,
+    `The targetPort for clients must be client or ${String(clientPort)} at the old and the new Pods. Remove other ports: ${kubectl(o, `edit service ${name}`)}.`,
+  );
+}
+
+/** The Service of another application, or an old member that the feeder does not find, and whose end nobody would see. */
+export function strangers(o: Observed): readonly Obstacle[] {
+  if (answering(o).length === 0) return [];
+  const others = (o.old?.pods ?? []).filter(
+    ({ ready, deleting, addresses }) => ready && !deleting && !answering(o).some((each) => addresses.includes(each)),
+  );
+  return (o.old?.services ?? []).flatMap(({ name }) => {
+    const selected = others.filter(({ behind }) => behind.includes(name));
+    if (selected.length === 0) return [];
+    return {
+      reason: 'ServiceUnfit',
+      message: `Service ${name} selects Pods that have not answered as the source: ${podNames(selected)}.`,
+      action:
+        'If this stays, correct spec.standby.services, or add a URL of each old member to spec.standby.endpoints.urls.',
+    };
+  });
+}
+
+/** Clients that would stay with the source. */
+export const leftBehind = ({ old }: Observed): readonly string[] => [
+  ...(old?.unnamed ?? []).map(
+    (name) =>
+      `Service ${name} selects the old Pods, and does not move. If clients use it, add it to spec.standby.services.`,
+  ),
+  ...(old?.services ?? [])
+    .filter(({ type, selector }) => type === 'Address' && Object.keys(selector).length === 0)
+    .map(({ name }) => `If you have made EndpointSlices for Service ${name}, delete them right after the takeover.`),
+];
+
+export const podNames = (pods: readonly OldPod[]): string => listedShortly(pods.map(({ name }) => name));
+
+/** Earlier operators take the fence for a false alarm, and end it. Each operator creates deleted Pods again. */
+export function unpausedSource({ old }: Observed): readonly Obstacle[] {
+  if (old?.cluster === undefined || old.cluster.isPaused) return [];
+  const { namespace, name } = old.cluster;
+  return [
+    {
+      reason: 'SourceNotPaused',
+      message: `The source is EtcdCluster ${name}, and its operator could undo the switch.`,
+      action: `Pause it for good: \`kubectl -n ${namespace} annotate --overwrite ${etcdClusters.plural}.${group}/${name} ${annotations.paused}=true\`.`,
+    },
+  ];
+}
+
+/** As kubectl names it, with the group: other operators also have a kind EtcdCluster. */
+export function ownerName({ apiVersion, kind, name }: Owner): string {
+  const [itsGroup, version] = apiVersion.split('/');
+  return `${kind.toLowerCase()}${version === undefined || itsGroup === 'apps' ? '' : `.${itsGroup ?? ''}`}/${name}`;
+}
+
+export const ownersOf = (o: Observed, pods: readonly OldPod[]): readonly string[] => [
+  ...new Set(pods.flatMap((pod) => activeOwner(o, pod) ?? []).map(ownerName)),
+];
+
+/** Kubernetes accepts any text as the kind and the name of an owner. Other text than this can be an option of kubectl, or a second command. */
+const canExist = (owner: string): boolean => /^[^/]+\/[^/]+$/.test(owner) && owner.split('/').every(isObjectName);
+
+/** A Deployment would create its ReplicaSet again. Their names differ by the hash of the template. */
+function orphanCommand(o: Observed, owners: readonly string[]): string {
+  const deployments = owners.flatMap((owner) => /^replicaset(\/.+)-[a-z0-9]+$/.exec(owner)?.[1] ?? []);
+  const all = [...new Set(deployments.map((name) => `deployment${name}`)), ...owners];
+  return kubectl(o, `delete ${all.join(' ')} --cascade=orphan`);
+}
+
+/** The operator never deletes a Pod without a PVC, so its owner is no obstacle. */
+export function ownedPods(o: Observed): readonly Obstacle[] {
+  const isSourceCluster = ({ owner }: OldPod) =>
+    owner !== undefined && isEtcdCluster(owner) && owner.uid === o.old?.cluster?.uid;
+  const deletable = answeringPods(o).filter((pod) => pod.hasPVC && !isSourceCluster(pod));
+  return ownersOf(o, deletable).map((owner) => ({
+    reason: 'OldPodsHaveOwner',
+    message: `${quoted(owner)} would create the old Pods again.`,
+    action: canExist(owner)
+      ? `Just before the switch, stop Helm, Argo CD, Flux or an operator from creating it again, and run ${orphanCommand(o, [owner])}.`
+      : 'This owner has an invalid kind or name. Remove it from metadata.ownerReferences of the old Pods.',
+  }));
+}
+
+/** What the user runs to stop these Pods for good. */
+export function howToStop(o: Observed, pods: readonly OldPod[]): string {
+  const owners = ownersOf(o, pods).filter(canExist);
+  const orphan = owners.length === 0 ? '' : `${orphanCommand(o, owners)}, then `;
+  const names = pods.map(({ name }) => name).join(' ');
+  return `run ${orphan}${kubectl(o, `delete pod ${names} --grace-period=1`)}`;
+}

@@ -1,0 +1,47 @@
+// Lists of EtcdSnapshots for a restore. A cluster that waits is observed several times in a second, and a list of 10,000 takes longer than that.
+// So the answer from a long list is used again. At worst a restore begins later, or fails once on a snapshot that was deleted meanwhile.
+import { briefSnapshot } from '../../../../crd/helpers/brief-snapshot.ts';
+import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
+import { etcdSnapshots } from '../../../../crd/kinds.ts';
+import { orUnknown } from '../../../../kube/absent.ts';
+import type { Kube, Scope } from '../../../../kube/kube.ts';
+import { oncePerObject } from '../../../../values/memo.ts';
+import type { RestoreSource } from '../../observed/restore/restore.ts';
+
+interface Kept {
+  readonly answer: RestoreSource;
+  /** Milliseconds since the epoch. */
+  readonly from: number;
+  readonly until: number;
+}
+
+const keptOf = oncePerObject<Kube, Map<string, Kept>>(() => new Map());
+
+/** A list of one page is read each time. 10,000 are read twice in a minute. */
+const fewest = 500;
+const msForEach = 3;
+
+export interface Question {
+  readonly scope: Scope;
+  /** All else that the answer depends on. */
+  readonly about: unknown;
+  readonly answer: (snapshots: readonly EtcdSnapshot[]) => RestoreSource;
+}
+
+/** Empty if the operator is not allowed to list EtcdSnapshots. */
+export async function fromSnapshots(
+  kube: Kube,
+  now: number,
+  { scope, about, answer }: Question,
+): Promise<RestoreSource> {
+  const [all, key] = [keptOf(kube), JSON.stringify([scope, about])];
+  for (const [each, { from, until }] of all) if (now < from || now >= until) all.delete(each);
+  const kept = all.get(key);
+  if (kept !== undefined) return kept.answer;
+  const found = await orUnknown(kube.list(etcdSnapshots, { ...scope, brief: briefSnapshot }));
+  if (found === undefined) return {};
+  const fresh = answer(found.items);
+  if (found.items.length > fewest)
+    all.set(key, { answer: fresh, from: now, until: now + found.items.length * msForEach });
+  return fresh;
+}

@@ -1,0 +1,120 @@
+// Reads what the source of a copy has in Kubernetes. These objects are not ours, so no watch reports them: each observation reads them again.
+import type { FeederState } from '../../../../agent/protocol/feed-task.ts';
+import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
+import { etcdClusters } from '../../../../crd/kinds.ts';
+import { labels } from '../../../../crd/labels.ts';
+import { clientPort } from '../../../../etcd/arguments.ts';
+import { orAbsent, orUnknown } from '../../../../kube/absent.ts';
+import type { Kube } from '../../../../kube/kube.ts';
+import { pods, services, type KubeObject, type Pod } from '../../../../kube/objects.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { isSwitchOpen } from '../../assess/standby/switch.ts';
+import type { Observed } from '../../observed/observed.ts';
+import {
+  oldCluster,
+  oldPod,
+  oldService,
+  type OldCluster,
+  type OldObjects,
+  type OldPod,
+  type OldService,
+} from '../../observed/standby/source-objects.ts';
+
+/** Nothing without `spec.standby`. After a complete switch, only the Services. */
+export async function observeOld(
+  kube: Kube,
+  { cluster, standby }: Pick<Observed, 'cluster' | 'standby'>,
+): Promise<Pick<Observed, 'old'>> {
+  if (cluster.spec.standby === undefined || standby === undefined) return {};
+  const { phase, state: feeder } = standby;
+  const isOver = phase === 'TakenOver' && !isSwitchOpen({ cluster });
+  const [found, every, all, source] = await Promise.all([
+    namedServices(kube, cluster),
+    phase === 'Following' ? allServices(kube, cluster) : [],
+    isOver ? [] : (phase === 'Fencing' ? notedPods : otherPods)(kube, cluster),
+    isOver ? undefined : sourceCluster(kube, cluster, feeder),
+  ]);
+  const old = found.filter((service) => service !== undefined).map(oldService);
+  const seen = all.map((pod) => oldPod(pod, old)).filter(isOfSource(cluster, feeder));
+  const others = every.map(oldService).filter(isUnnamed(cluster));
+  const ofSource = all.filter(({ metadata }) => seen.some(({ uid }) => uid === metadata?.uid));
+  const unnamed = [...new Set(ofSource.flatMap((pod) => oldPod(pod, others).behind))];
+  return { old: withoutUndefined<OldObjects>({ services: old, pods: seen, unnamed, cluster: source }) };
+}
+
+/** Clients wait now, and a namespace can have thousands of Pods. */
+async function notedPods(kube: Kube, { metadata: { namespace = '' } = {}, status }: EtcdCluster): Promise<Pod[]> {
+  const noted = status?.switch?.pods ?? [];
+  const found = await Promise.all(noted.map(({ name }) => orAbsent(kube.get(pods, { namespace, name }))));
+  return found.filter((pod) => pod !== undefined);
+}
+
+const namedServices = (kube: Kube, { metadata: { namespace = '' } = {}, spec }: EtcdCluster) =>
+  Promise.all([...new Set(spec.standby?.services)].map((name) => orAbsent(kube.get(services, { namespace, name }))));
+
+const allServices = async (kube: Kube, { metadata: { namespace = '' } = {} }: EtcdCluster) =>
+  (await kube.list(services, { namespace, cached: true, brief: withoutAnnotations })).items;
+
+/** A namespace can have thousands of objects of others. */
+const withoutAnnotations = <T extends KubeObject>(object: T): T => ({
+  ...object,
+  metadata: { ...object.metadata, annotations: {} },
+});
+
+/** What `oldPod` reads. */
+function briefPod({ metadata = {}, spec, status = {} }: Pod): Pod {
+  const { containerStatuses: _, initContainerStatuses: __, ...rest } = status;
+  const volumes = (spec?.volumes ?? []).filter(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined);
+  return withoutAnnotations({
+    metadata,
+    spec: { containers: [], volumes, hostNetwork: spec?.hostNetwork === true },
+    status: rest,
+  });
+}
+
+/** The Services of the members of an EtcdCluster have only the port for peers. */
+const isUnnamed =
+  ({ spec }: EtcdCluster) =>
+  ({ name, type, targets }: OldService): boolean =>
+    type === 'Address' &&
+    targets.some((target) => ['client', String(clientPort)].includes(target)) &&
+    spec.standby?.services?.includes(name) !== true;
+
+/** A Pod that has ended still shows its address, which another Pod can have now. */
+async function otherPods(kube: Kube, { metadata: { namespace = '', uid } = {} }: EtcdCluster): Promise<Pod[]> {
+  const { items } = await kube.list(pods, { namespace, cached: true, brief: briefPod });
+  return items.filter(
+    ({ metadata, status }) =>
+      metadata?.labels?.[labels.clusterUID] !== uid && !['Succeeded', 'Failed'].includes(status?.phase ?? ''),
+  );
+}
+
+const isOfSource =
+  ({ status }: EtcdCluster, feeder: FeederState | undefined) =>
+  ({ uid, addresses, behind }: OldPod): boolean =>
+    behind.length > 0 ||
+    (status?.switch?.pods ?? []).some((noted) => noted.uid === uid) ||
+    (feeder?.answering ?? []).some(({ address }) => addresses.includes(address));
+
+/** In this namespace, or in one that the URLs of the source's members name. */
+async function sourceCluster(
+  kube: Kube,
+  { metadata = {}, status }: EtcdCluster,
+  feeder: FeederState | undefined,
+): Promise<OldCluster | undefined> {
+  const id = status?.standby?.sourceClusterID ?? feeder?.source?.clusterID;
+  if (id === undefined) return undefined;
+  const lists = await Promise.all(
+    [...new Set([metadata.namespace ?? '', ...namespacesOf(feeder)])].map((namespace) =>
+      orUnknown(kube.list(etcdClusters, { namespace, cached: true, where: (each) => each.status?.clusterID === id })),
+    ),
+  );
+  const [found] = lists.flatMap((list) => list?.items ?? []);
+  return found && oldCluster(found);
+}
+
+const namespacesOf = (feeder: FeederState | undefined): readonly string[] =>
+  (feeder?.source?.members ?? [])
+    .flatMap(({ clientURLs }) => clientURLs)
+    .flatMap((url) => /\.([a-z0-9][-a-z0-9]*)\.svc[.:]/.exec(url)?.[1] ?? [])
+    .slice(0, 1);

@@ -1,0 +1,108 @@
+// Authentication in etcd, the passwords that Secrets have, and what the operator has noted about both. Pure.
+// Passwords never get in here: only which Secret has one, in which version, and what is odd about it.
+import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
+import type { PasswordRefused } from '../../../../errors.ts';
+import type { AuthEntry } from '../../../../etcd/auth.ts';
+import type { ConfigMap, Secret } from '../../../../kube/objects.ts';
+import { passwordIn, type PasswordFlaw } from '../../../../values/password.ts';
+import { isRecord } from '../../../../values/same.ts';
+import { authNotesName, type ClusterName } from '../../desired/names.ts';
+
+export type PasswordSecret = NonNullable<NonNullable<EtcdClusterSpec['auth']>['rootPasswordSecret']>;
+
+export interface AuthFacts {
+  /** When etcd answered; milliseconds since the epoch. */
+  readonly at: number;
+  /** What exists of the users and roles that the spec or the notes name. */
+  readonly entries: readonly AuthEntry[];
+  /** By Secret and key, see `nameOfPassword`: the version of the Secret. Empty if the Secret has no password there. Absent if there is no Secret. */
+  readonly passwords: Readonly<Record<string, string>>;
+  /** By Secret and key, too. */
+  readonly flaws?: Readonly<Record<string, readonly PasswordFlaw[]>>;
+}
+
+/** What the operator has done. etcd does not show it. */
+export interface AuthNotes {
+  /** The etcd cluster that these notes are about. */
+  readonly clusterID: string;
+  /** Entries that the operator has added, or is about to add. It removes no others. */
+  readonly made: readonly AuthEntry[];
+  /** Entries that the operator has added, and removed later. A snapshot can bring them back. */
+  readonly former?: readonly AuthEntry[];
+  /** By user: the version of the Secret whose password the operator has set last. */
+  readonly passwords: Readonly<Record<string, string>>;
+  /** Users whose password 0.1.0 has set without a final line break. Their applications rely on that, so it stays so while the Secret has one. */
+  readonly trimmed?: readonly string[];
+  /** When the operator turned authentication on while clients were connected; milliseconds since the epoch. */
+  readonly switchedAt?: number;
+  /** The operator has a user of its own: the version of the Secret whose password it has set. Empty: the password must be set. */
+  readonly operator?: string;
+}
+
+export interface StoredNotes extends AuthNotes {
+  /** Of the ConfigMap. */
+  readonly uid: string;
+  /** The UIDs of its owners. */
+  readonly owners: readonly string[];
+}
+
+/** etcd has refused the password in this version of the Secret: `since` for the first time, `at` for the last. */
+export interface RefusedPassword {
+  readonly user: string;
+  readonly version: string;
+  readonly words: string;
+  readonly since: number;
+  readonly at: number;
+}
+
+export function withRefusal(
+  all: readonly RefusedPassword[],
+  { user, version, message }: PasswordRefused,
+  at: number,
+): readonly RefusedPassword[] {
+  const since = all.find((each) => each.user === user && each.version === version)?.since ?? at;
+  return [...all.filter((each) => each.user !== user), { user, version, words: message, since, at }];
+}
+
+/** A user can have the name `constructor`. */
+export const notedVersion = ({ passwords }: AuthNotes, user: string): string | undefined =>
+  Object.hasOwn(passwords, user) ? passwords[user] : undefined;
+
+/** In base64. */
+export const valueIn = ({ data = {} }: Secret, key: string): string | undefined =>
+  Object.hasOwn(data, key) ? data[key] : undefined;
+
+export const nameOfPassword = ({ name, key }: PasswordSecret): string => `${name}/${key}`;
+
+/** Changes with each write to the Secret. A digest would help to guess the password. */
+export const passwordVersion = (secret: Secret, key: string): string =>
+  passwordIn(valueIn(secret, key) ?? '') === undefined
+    ? ''
+    : `${secret.metadata?.uid ?? ''}/${secret.metadata?.resourceVersion ?? ''}`;
+
+export const notesKey = 'notes';
+
+export function authNotesIn({ name }: ClusterName, configMaps: readonly ConfigMap[]): StoredNotes | undefined {
+  const found = configMaps.find(({ metadata }) => metadata?.name === authNotesName(name));
+  if (found === undefined) return undefined;
+  const notes = parsed(found.data?.[notesKey] ?? '');
+  const { uid = '', ownerReferences = [] } = found.metadata ?? {};
+  const owners = ownerReferences.map((owner) => owner.uid);
+  return { ...(notes ?? { clusterID: '', made: [], passwords: {} }), uid, owners };
+}
+
+/** Undefined after somebody has damaged the text. */
+function parsed(text: string): AuthNotes | undefined {
+  try {
+    const notes: unknown = JSON.parse(text);
+    return areNotes(notes) ? notes : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+const areNotes = (value: unknown): value is AuthNotes =>
+  isRecord(value) &&
+  typeof value['clusterID'] === 'string' &&
+  Array.isArray(value['made']) &&
+  isRecord(value['passwords']);

@@ -1,0 +1,92 @@
+// The EtcdUsers of a cluster, what etcd has of them, and the notes about them. The seed of their passwords never gets in here. Pure.
+import { accessOf, type Access } from '../../../../crd/helpers/access.ts';
+import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../../../crd/schema/etcduser.ts';
+import { grantsName, readGrants, seedKey, type Grants } from '../../../../crd/helpers/grants.ts';
+import type { AuthEntry } from '../../../../etcd/auth.ts';
+import type { ConfigMap, KubeObject, Secret } from '../../../../kube/objects.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+
+export interface GrantFacts extends ListedUsers {
+  readonly notes?: StoredGrants;
+  /** Undefined while no EtcdUser has a password, or Kubernetes does not answer. */
+  readonly seed?: Seed | 'absent';
+  /** By role. An account that is missing here is unknown. */
+  readonly found: Readonly<Record<string, FoundAccount>>;
+  /** The UIDs of EtcdUsers whose namespace is being deleted. */
+  readonly ending: readonly string[];
+}
+
+export interface ListedUsers {
+  /** The oldest first. */
+  readonly users: readonly AskingUser[];
+  /** The namespaces whose EtcdUsers are known. */
+  readonly listed: readonly string[] | 'all';
+  /** Except these: their EtcdUsers take too many bytes. */
+  readonly skipped?: readonly string[];
+}
+
+export interface AskingUser {
+  readonly uid: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly generation: number;
+  readonly access: Access;
+  readonly replacements: number;
+  /** As the Secret of the application has it. */
+  readonly username?: string;
+  readonly isDeleting?: true;
+}
+
+export interface FoundAccount {
+  /** When etcd answered; milliseconds since the epoch. */
+  readonly at: number;
+  /** The role with its permissions, and each user with a name of the account, with all roles of this user. */
+  readonly entries: readonly AuthEntry[];
+}
+
+export interface Owned {
+  readonly uid: string;
+  /** The UIDs of its owners. */
+  readonly owners: readonly string[];
+}
+
+export interface StoredGrants extends Grants, Owned {}
+
+export interface Seed extends Owned {
+  readonly isUsable: boolean;
+}
+
+/** Kubernetes or etcd has refused the step with this target. */
+export interface RefusedStep {
+  readonly target: string;
+  readonly message: string;
+  readonly at: number;
+}
+
+export function askingUser(user: EtcdUser, cluster: EtcdCluster): AskingUser {
+  const { uid = '', namespace = '', name = '', generation = 0, deletionTimestamp } = user.metadata ?? {};
+  const { replacements = 0, username } = user.status ?? {};
+  const isDeleting = deletionTimestamp === undefined ? undefined : true;
+  const access = accessOf(user, cluster);
+  return withoutUndefined<AskingUser>({ uid, namespace, name, generation, access, replacements, username, isDeleting });
+}
+
+const ownedOf = ({ metadata }: KubeObject): Owned => ({
+  uid: metadata?.uid ?? '',
+  owners: (metadata?.ownerReferences ?? []).map(({ uid }) => uid),
+});
+
+/** 32 bytes in base64. Anybody could guess the passwords that follow from an empty seed. */
+const shortestSeed = 44;
+
+export const seedOf = (secret: Secret): Seed => ({
+  ...ownedOf(secret),
+  isUsable: (secret.data?.[seedKey] ?? '').length >= shortestSeed,
+});
+
+export function grantsIn(cluster: string, configMaps: readonly ConfigMap[]): StoredGrants | undefined {
+  const found = configMaps.find(({ metadata }) => metadata?.name === grantsName(cluster));
+  if (found === undefined) return undefined;
+  return { ...readGrants(found), ...ownedOf(found) };
+}

@@ -1,0 +1,28 @@
+// The Secret with the password of the operator. The password never gets in here. Pure.
+import { etcdClusters } from '../../../../crd/kinds.ts';
+import { loginKey } from '../../../../crd/tls-names.ts';
+import type { Secret } from '../../../../kube/objects.ts';
+import { flawsOf } from '../../../../values/password.ts';
+import { passwordVersion, valueIn } from './auth.ts';
+
+export interface LoginFacts {
+  /** When the operator read the Secret; milliseconds since the epoch. */
+  readonly at: number;
+  readonly uid: string;
+  /** As in `AuthFacts.passwords`. Empty also for a password that is too long, or that another object hands to its application. */
+  readonly version: string;
+  /** An EtcdCluster owns the Secret. */
+  readonly isOurs: boolean;
+}
+
+export function loginFacts(secret: Secret, at: number): LoginFacts {
+  const { uid = '', ownerReferences: owners = [] } = secret.metadata ?? {};
+  const isOfOthers = owners.some(({ kind }) => kind !== etcdClusters.kind);
+  const isUsable = !isOfOthers && !flawsOf(valueIn(secret, loginKey) ?? '').includes('TooLong');
+  return {
+    at,
+    uid,
+    version: isUsable ? passwordVersion(secret, loginKey) : '',
+    isOurs: owners.length > 0 && !isOfOthers,
+  };
+}

@@ -1,0 +1,52 @@
+// When no member has data: which moment of a history the cluster goes back to. Pure.
+import type { Destination } from '../../../../crd/schema/destination.ts';
+import type { BootstrapStatus, EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
+import { isMoment } from '../../../../crd/helpers/recovery.ts';
+import type { Restore } from '../../../../crd/schema/restore.ts';
+import { isSameStore } from '../../../../crd/helpers/same-store.ts';
+import { milliseconds } from '../../../../values/time.ts';
+
+/**
+ * A snapshot leads the agent to the history beside it. `best`: what the cluster would take without a history. `own`: all good snapshots of its
+ * data, the newest first. Undefined if the history has nothing more than `best`.
+ */
+export function newestMoment(
+  best: EtcdSnapshot,
+  own: readonly EtcdSnapshot[],
+  { clusterID, backup }: Partial<Pick<EtcdClusterStatus, 'clusterID' | 'backup'>>,
+  history: Destination | undefined,
+): Restore | undefined {
+  if (history === undefined) return undefined;
+  const beside = [best, ...(isOlder(best, backup?.until) ? own : [])].filter((each) => isBeside(each, history));
+  const chosen = beside.find(({ status }) => status?.clusterID === clusterID) ?? beside[0];
+  return chosen && { source: 'Snapshot', snapshotName: chosen.metadata?.name ?? '', target: 'Newest' };
+}
+
+const isOlder = ({ status }: EtcdSnapshot, time = ''): boolean =>
+  milliseconds(status?.startTime ?? '') < milliseconds(time);
+
+function isBeside({ status }: EtcdSnapshot, history: Destination): boolean {
+  const { destination } = status?.location ?? {};
+  return destination !== undefined && isSameStore(destination, history) && destination.prefix === history.prefix;
+}
+
+/** The history that a cluster has started with can have gone on since then, with writes that this cluster never had. */
+export function sameDataAgain({
+  restore: first,
+  reached,
+  restoredSnapshot,
+  survivors,
+}: BootstrapStatus): Restore | undefined {
+  const restore = first && withOwnJump(first);
+  if (restore?.target !== 'Newest' || reached === undefined || survivors !== undefined) return restore;
+  const { destination } = restore.location ?? {};
+  const location = destination && restoredSnapshot !== undefined && { destination, manifest: restoredSnapshot };
+  return { ...restore, ...(location && { location }), target: 'Revision', revision: Number(reached.revision) };
+}
+
+/** A new cluster can do without the jump. One that has served has clients that watch. */
+function withOwnJump(restore: Restore): Restore {
+  const { revisionJump: _, ...rest } = restore;
+  return isMoment(restore) ? rest : restore;
+}

@@ -1,0 +1,35 @@
+// With which destinations a cluster can read the stored data of an EtcdSnapshot. Pure.
+import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
+import { otherWay } from '../../../../crd/helpers/same-store.ts';
+import { milliseconds } from '../../../../values/time.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { isStoredFor, restrictionsOf, violationOf } from '../../../../crd/helpers/destination-policy.ts';
+import type { SnapshotLocation } from '../../desired/restore-pod.ts';
+
+/** The way that has stored the data, then that of the cluster. Only the first has the ServiceAccount of that time. */
+export function storedWays({ spec }: EtcdCluster, { status }: EtcdSnapshot): readonly SnapshotLocation[] {
+  if (status?.location === undefined) return [];
+  const { destination: known, manifest } = status.location;
+  const destination = otherWay(known, spec.backup?.destination);
+  return destination === undefined ? [status.location] : [status.location, { destination, manifest }];
+}
+
+/** With `restrictDestination`, a cluster reads the snapshot of another one only with its own destination and ServiceAccount. */
+export function allowedWays(cluster: EtcdCluster, snapshot: EtcdSnapshot): readonly SnapshotLocation[] {
+  const [ways, restrictions] = [storedWays(cluster, snapshot), restrictionsOf(cluster)];
+  if (restrictions.length === 0 || isStoredFor(cluster.metadata?.name ?? '', snapshot)) return ways;
+  return ways
+    .filter(({ destination }) => violationOf(restrictions, { destination }) === undefined)
+    .map((way) => withoutUndefined<SnapshotLocation>({ ...way, serviceAccountName: undefined }));
+}
+
+/**
+ * Whether the operator can choose this snapshot by itself when all data is lost. A foreign store can claim any cluster ID. The cluster has
+ * possibly started from an EtcdSnapshot that is older than its data.
+ */
+export function isLastResortCandidate(cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean {
+  const startedAt = milliseconds(cluster.status?.bootstrap?.startTime ?? '');
+  const isOlder = milliseconds(snapshot.metadata?.creationTimestamp ?? '') <= startedAt;
+  return restrictionsOf(cluster).length === 0 || isOlder || allowedWays(cluster, snapshot).length > 0;
+}

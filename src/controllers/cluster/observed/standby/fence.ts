@@ -1,0 +1,23 @@
+// The fence of another cluster that takes over from this one: the alarm CORRUPT together with a role that names the other cluster. Pure.
+import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
+import type { HistoryNote } from '../../../../crd/helpers/history-note.ts';
+import { notedSuccessor, successorIn, type Successor } from '../../../../crd/helpers/replacement.ts';
+
+/** The name is known only after the takeover. */
+export type Replacement = Pick<Successor, 'clusterID'> & Partial<Successor>;
+
+/** `unknown`: the alarm is raised, and etcd has not answered the question about roles. */
+export type Fence = Replacement | 'unknown';
+
+interface Seen {
+  readonly cluster: EtcdCluster;
+  readonly fence?: Fence;
+  readonly history?: HistoryNote;
+}
+
+/** The history has it also after Git or a backup has brought the EtcdCluster back without its annotation. */
+export const storedSuccessor = ({ cluster, history }: Seen): Successor | undefined =>
+  successorIn(history?.replacedBy, cluster.status?.clusterID);
+
+export const replacementOf = (o: Seen): Replacement | undefined =>
+  notedSuccessor(o.cluster) ?? storedSuccessor(o) ?? (o.fence === 'unknown' ? undefined : o.fence);

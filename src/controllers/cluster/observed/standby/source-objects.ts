@@ -1,0 +1,101 @@
+// What the source of a copy has in Kubernetes: the Services of its clients, its Pods, and its EtcdCluster if it is one of ours. Pure.
+import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
+import { etcdClusters } from '../../../../crd/kinds.ts';
+import { isPausedByAnnotation } from '../../../../crd/labels.ts';
+import { notedSuccessor } from '../../../../crd/helpers/replacement.ts';
+import { condition, type ObjectMeta, type Pod, type Service } from '../../../../kube/objects.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+
+export interface OldObjects {
+  /** Those of `standby.services` that exist. */
+  readonly services: readonly OldService[];
+  /** Pods in this namespace that answer as the source, that `status.switch` names, or that one of these Services selects. */
+  readonly pods: readonly OldPod[];
+  /** Services that could move, select one of these Pods, and are not in `standby.services`. */
+  readonly unnamed?: readonly string[];
+  /** The EtcdCluster with the cluster ID of the source. */
+  readonly cluster?: OldCluster;
+}
+
+export type Owner = NonNullable<ObjectMeta['ownerReferences']>[number];
+
+export interface OldService {
+  readonly name: string;
+  readonly uid: string;
+  /** `Address`: clients use an address that stays, whatever the selector is. */
+  readonly type: 'Address' | 'Headless' | 'ExternalName';
+  readonly selector: Readonly<Record<string, string>>;
+  /** The Service also leads to Pods that are not ready. */
+  readonly isEarly?: true;
+  /** The ports of Pods that the Service leads to: names or numbers. */
+  readonly targets: readonly string[];
+  readonly owners: readonly Owner[];
+}
+
+export interface OldPod {
+  readonly name: string;
+  readonly uid: string;
+  readonly addresses: readonly string[];
+  /** Other Pods have the same address. */
+  readonly hasNodeAddress: boolean;
+  readonly ready: boolean;
+  readonly deleting: boolean;
+  readonly hasPVC: boolean;
+  /** Names of the Services of `standby.services` that select the Pod. */
+  readonly behind: readonly string[];
+  readonly owner?: Owner;
+}
+
+export interface OldCluster {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly isPaused: boolean;
+  /** It has the annotation of a takeover. */
+  readonly isNoted: boolean;
+}
+
+export const isEtcdCluster = ({ apiVersion, kind }: Owner): boolean =>
+  apiVersion === etcdClusters.apiVersion && kind === etcdClusters.kind;
+
+const identityOf = ({ name = '', uid = '' }: ObjectMeta = {}) => ({ name, uid });
+
+export const oldService = ({ metadata, spec = {} }: Service): OldService => ({
+  ...identityOf(metadata),
+  type: spec.type === 'ExternalName' ? 'ExternalName' : spec.clusterIP === 'None' ? 'Headless' : 'Address',
+  selector: spec.selector ?? {},
+  ...(spec.publishNotReadyAddresses === true ? { isEarly: true } : {}),
+  targets: (spec.ports ?? []).map(({ port, targetPort = port }) => String(targetPort)),
+  owners: metadata?.ownerReferences ?? [],
+});
+
+export function oldPod(pod: Pod, services: readonly OldService[]): OldPod {
+  const { metadata = {}, spec, status = {} } = pod;
+  const addresses = [status.podIP, ...(status.podIPs ?? []).map(({ ip }) => ip)].filter((ip) => ip !== undefined);
+  return withoutUndefined<OldPod>({
+    ...identityOf(metadata),
+    addresses: [...new Set(addresses)],
+    hasNodeAddress: spec?.hostNetwork === true,
+    ready: condition(pod, 'Ready')?.status === 'True',
+    deleting: metadata.deletionTimestamp !== undefined,
+    hasPVC: hasPVC(pod),
+    behind: services.filter(({ selector }) => selects(selector, metadata)).map(({ name }) => name),
+    owner: metadata.ownerReferences?.[0],
+  });
+}
+
+/** The PVC of an ephemeral volume goes with its Pod, and does not count. */
+const hasPVC = ({ spec }: Pod): boolean =>
+  spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) === true;
+
+function selects(selector: OldService['selector'], { labels = {} }: ObjectMeta): boolean {
+  const wanted = Object.entries(selector);
+  return wanted.length > 0 && wanted.every(([name, value]) => labels[name] === value);
+}
+
+export const oldCluster = (cluster: EtcdCluster): OldCluster => ({
+  namespace: cluster.metadata?.namespace ?? '',
+  ...identityOf(cluster.metadata),
+  isPaused: cluster.spec.paused || isPausedByAnnotation(cluster),
+  isNoted: notedSuccessor(cluster) !== undefined,
+});

@@ -1,0 +1,110 @@
+// A cluster with `spec.standby`: its phase, its feeder, and the notes on the PVCs of the copy. Pure.
+import type { FeederState } from '../../../../agent/protocol/feed-task.ts';
+import { agentContainer } from '../../../../agent/protocol/task.ts';
+import type { EtcdCluster, StandbyPhase } from '../../../../crd/schema/etcdcluster.ts';
+import { annotations, labels } from '../../../../crd/labels.ts';
+import type { Pod } from '../../../../kube/objects.ts';
+import { isRecord } from '../../../../values/same.ts';
+import { milliseconds } from '../../../../values/time.ts';
+import { withoutUndefined } from '../../../../values/without-undefined.ts';
+import { parsed } from '../../../agent-pod/answer.ts';
+import type { Program } from '../../../agent-pod/container.ts';
+import { isOver, waitOf, type Wait } from '../../../agent-pod/state.ts';
+import { stateOf } from '../container.ts';
+import type { Latch } from '../latch.ts';
+
+export interface StandbyFacts {
+  readonly phase: StandbyPhase;
+  /** The Pods of feeders, the highest number first. Only the first one counts. */
+  readonly pods: readonly FeederPod[];
+  /** The Secret with the key of the feeder. Absent if it does not exist. One that a deleted cluster has left is ours, and not usable. */
+  readonly secret?: { readonly uid: string; readonly isOurs: boolean; readonly isUsable: boolean };
+  /** Absent if the operator does not know its own image. */
+  readonly program?: Program;
+  /** The answer of the first Pod. Absent if it does not run, or does not answer. */
+  readonly state?: FeederState;
+  /** Why a feeder that runs does not answer. */
+  readonly silence?: string;
+}
+
+export interface FeederPod {
+  readonly name: string;
+  readonly uid: string;
+  readonly number: number;
+  readonly deleting: boolean;
+  /** Milliseconds since the epoch. */
+  readonly createdAt: number;
+  /** What the Pod was made from. */
+  readonly madeFrom: string;
+  readonly node?: string;
+  /** Absent unless the feeder runs. `since`: milliseconds since the epoch. */
+  readonly running?: { readonly ip: string; readonly since: number };
+  readonly wait?: Wait;
+  /** Why the feeder has ended, in the words of Kubernetes. */
+  readonly end?: string;
+}
+
+export const madeFrom = ({ metadata }: Pod): string =>
+  [annotations.podHash, annotations.settingsHash].map((name) => metadata?.annotations?.[name]).join();
+
+/** The same source, Services and key. The image and the settings of the Pod can differ. */
+export const hasSameTask = (pod: FeederPod, wanted: Pod): boolean =>
+  pod.madeFrom.split(',')[0] === wanted.metadata?.annotations?.[annotations.podHash];
+
+export function feederPodFacts(pod: Pod): FeederPod {
+  const { name = '', uid = '', labels: its = {}, deletionTimestamp, creationTimestamp = '' } = pod.metadata ?? {};
+  return withoutUndefined<FeederPod>({
+    name,
+    uid,
+    number: Number(its[labels.feeder]) || 0,
+    deleting: deletionTimestamp !== undefined,
+    createdAt: milliseconds(creationTimestamp),
+    madeFrom: madeFrom(pod),
+    node: pod.spec?.nodeName,
+    running: runningOf(pod),
+    wait: waitOf(pod, [agentContainer]),
+    end: isOver(pod, [agentContainer]) ? endOf(pod) : undefined,
+  });
+}
+
+function runningOf(pod: Pod): FeederPod['running'] {
+  const [{ running }, ip] = [stateOf(pod, agentContainer), pod.status?.podIP];
+  return running === undefined || ip === undefined ? undefined : { ip, since: milliseconds(running.startedAt ?? '') };
+}
+
+function endOf(pod: Pod): string {
+  const { reason = 'Error', exitCode = 0 } = stateOf(pod, agentContainer).terminated ?? {};
+  return pod.status?.message ?? pod.status?.reason ?? `${reason}, exit code ${String(exitCode)}`;
+}
+
+/**
+ * Git or a backup tool can bring an old spec or an old status back, so the PVCs have the last word. `latches`: of all PVCs of the cluster.
+ * Without a record of first members, the PVCs are those of an earlier cluster.
+ */
+export function standbyPhase({ status }: EtcdCluster, latches: readonly Latch[]): StandbyPhase {
+  const phase = status?.standby?.phase ?? 'Copying';
+  const isAdopted = status?.bootstrap === undefined || status.standby === undefined;
+  const hasOwnData = latches.some(({ standby }) => standby === 'TakenOver' || (isAdopted && standby !== 'Follows'));
+  return hasOwnData && phase !== 'TakingOver' ? 'TakenOver' : phase;
+}
+
+/** The source, and how far it was. */
+export interface Extent {
+  /** Hex. */
+  readonly clusterID: string;
+  readonly revision: number;
+  readonly term: number;
+}
+
+/** The note `copyOf`. It has the revision of the base, and the last one when the copy begins again. */
+export interface CopyOf extends Extent {
+  /** The ID of the snapshot that the volume begins with. */
+  readonly base: string;
+}
+
+export const copyOf = ({ copyOf: note }: Latch): CopyOf | undefined => parsed(note, isCopyOf);
+
+const isCopyOf = (value: unknown): value is CopyOf =>
+  isRecord(value) &&
+  ['base', 'clusterID'].every((field) => typeof value[field] === 'string') &&
+  ['revision', 'term'].every((field) => Number.isSafeInteger(value[field]));

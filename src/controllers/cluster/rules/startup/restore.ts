@@ -1,0 +1,163 @@
+// A new cluster that starts with a snapshot has one first member. Its volume gets the data before its Pod exists. The other members join later,
+// as learners.
+import { annotations } from '../../../../crd/labels.ts';
+import { rfc3339 } from '../../../../values/time.ts';
+import { clusterName, latchedClusterID } from '../../assess/identity.ts';
+import { isReadyToStart } from '../../assess/members.ts';
+import { hasOtherClaim } from '../../assess/new-members.ts';
+import { survivorOf } from '../../assess/survivor.ts';
+import { troubleOf } from '../../assess/troubles.ts';
+import { canGrow } from '../../assess/volumes.ts';
+import { isHibernated } from '../../assess/wanted.ts';
+import { kubectl } from '../../gates/commands.ts';
+import { startsEmpty } from '../../gates/new-members.ts';
+import { followVersion } from '../../gates/restore/recovery-version.ts';
+import {
+  dataIn,
+  isOfDeletedSnapshot,
+  restoreData,
+  snapshotRecreated,
+  waitForData,
+  whatIsMissing,
+  type Purpose,
+} from '../../gates/restore/restore.ts';
+import { act, actIfAny, stalled, wait, type Held, type Rule, type Verdict } from '../../gates/rule.ts';
+import type { Member } from '../../observed/member.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { restoredIn } from '../../observed/restore/reached.ts';
+import { deleteClaim, placeLatch } from '../../steps/claim.ts';
+import type { Bootstrap } from '../../steps/cluster.ts';
+import { makeMemberToRestore } from '../../steps/member.ts';
+import { deleteRestorePod } from '../../steps/other-pods.ts';
+import { deletePod, touch } from '../../steps/pod.ts';
+import type { Step } from '../../steps/step.ts';
+import { voidTicket } from '../../steps/ticket.ts';
+
+export const restore: Rule = {
+  name: 'restore',
+  does: 'Restores data to the volume of the first member, and then starts this member alone. The data comes from a snapshot, or from an old member after a loss of quorum.',
+  avoids: 'A cluster starts empty, or with a part of the data.',
+  decide(o) {
+    const record = o.cluster.status?.bootstrap;
+    if (record === undefined || startsEmpty(record) || isHibernated(o) || latchedClusterID(o) !== undefined)
+      return undefined;
+    return restoreFirstMember(o, record);
+  },
+};
+
+function restoreFirstMember(o: Observed, record: Bootstrap): Verdict | undefined {
+  const purpose = newCluster(o, record);
+  const [name = ''] = record.members;
+  const first = o.members.find((m) => m.name === name);
+  if (first?.claim === undefined) return createClaim(o, purpose, { name, ticket: first?.ticket });
+  if (first.claim.deleting)
+    return waitForData(purpose, `The PVC ${name} is being deleted. The operator then creates another one.`);
+  return (
+    replaceClaim(o, first) ??
+    growVolume(o, record, first) ??
+    followVersion(o, record, first) ??
+    restoreData(o, purpose, first) ??
+    start(o, record, first)
+  );
+}
+
+/** After a loss of quorum, the names of the first members are final. But a PVC without a volume has no data, so a wrong class can be corrected. */
+function replaceClaim(o: Observed, m: Member): Verdict | undefined {
+  // Only until the start of the member is noted: after that, the operator no longer reads the EtcdSnapshot.
+  if (isOfDeletedSnapshot(o, m))
+    return actIfAny('RestoringSnapshot', snapshotRecreated, [
+      ...deleteRestorePod(m),
+      ...deleteClaim(m),
+      ...deletePod(m),
+    ]);
+  if (m.claim?.phase !== 'Pending' || !hasOtherClaim(o, m)) return undefined;
+  return actIfAny(
+    'CreatingMembers',
+    `The storage in the spec has changed, and the PVC ${m.name} has no volume yet. The operator creates the PVC again.`,
+    [...deleteRestorePod(m), ...deleteClaim(m)],
+  );
+}
+
+/** The data needs more room, and the user has raised `storage.size`. No member runs yet, so the rule `storage` is not asked. */
+function growVolume(o: Observed, record: Bootstrap, m: Member): Verdict | undefined {
+  const { size } = o.cluster.spec.storage;
+  if (m.claim === undefined || !canGrow(o, m)) return undefined;
+  return act(
+    'GrowingVolume',
+    `The operator requests ${size} for the volume of ${m.name}, which gets ${dataIn(record)}.`,
+    [{ kind: 'GrowClaim', member: m.name, uid: m.claim.uid, size }],
+  );
+}
+
+/** For a restore that always fails. Of the other members that are left, the one with the longest log is next. */
+function otherSource(o: Observed, record: Bootstrap): string {
+  const chosen = survivorOf(o, record) ?? '';
+  const note = `annotate pvc ${chosen} --overwrite ${annotations.lastEntry}=0/0`;
+  const other =
+    (record.survivors ?? []).length > 1
+      ? `use the data of another member, which can lack writes: run ${kubectl(o, note)}`
+      : 'go back to a snapshot, which loses all later writes: delete the EtcdCluster, and create it again with `bootstrap.restore`';
+  return `Correct a wrong setting of the Pod in the spec, for example in \`backup.agent\` or \`pod\`. Only if nothing helps, ${other}.`;
+}
+
+const newCluster = (o: Observed, record: Bootstrap): Purpose => ({
+  record,
+  impact: 'The new cluster does not start',
+  next: 'The first member then starts.',
+  correct:
+    record.survivors === undefined ? 'To change the restore, edit `spec.bootstrap.restore`.' : otherSource(o, record),
+  lacks: ['running members'],
+});
+
+function createClaim(
+  o: Observed,
+  purpose: Purpose,
+  { name, ticket }: Pick<Member, 'name'> & { readonly ticket: Member['ticket'] | undefined },
+): Verdict | undefined {
+  const { version, startTime, survivors, storage } = purpose.record;
+  // After a loss of quorum, the start is noted when the old members end. The new one starts with its ticket.
+  const hasStarted = survivors === undefined ? startTime !== undefined : ticket !== undefined;
+  if (hasStarted) return interrupted(o, name);
+  return (
+    whatIsMissing(o, purpose) ??
+    actIfAny(
+      'CreatingMembers',
+      `The operator creates the PVC of the first member, ${name}.`,
+      makeMemberToRestore(o, { member: name, version, ...(survivors === undefined ? {} : { size: storage.size }) }),
+      { next: `The PVC then gets ${dataIn(purpose.record)}.` },
+    )
+  );
+}
+
+/** With another volume, the member would have to be restored again under its old identity. */
+const interrupted = (o: Observed, name: string): Held =>
+  stalled(
+    'BootstrapInterrupted',
+    `The new cluster cannot start: ${name} lost the disk. The data still exists where it came from.`,
+    {
+      action: `Run ${kubectl(o, `delete etcdcluster/${clusterName(o).name}`)}, and create the cluster again.`,
+      lacks: 'everything',
+    },
+  );
+
+/** The member has its data, so it gets a ticket that is voided from the first. Without the data, etcd would refuse to start. */
+function start(o: Observed, record: Bootstrap, first: Member): Verdict | undefined {
+  if (first.ticket !== undefined) {
+    return wait('WaitingForStart', `The first member is starting: ${first.name} (${troubleOf(first)}).`, {
+      lacks: ['started members'],
+    });
+  }
+  if (!isReadyToStart(first)) {
+    return wait('WaitingForMembers', `The first member is not ready to start: ${first.name} (${troubleOf(first)}).`, {
+      lacks: ['running members'],
+    });
+  }
+  const bootstrap = { ...record, ...restoredIn(first.latch), startTime: rfc3339(o.now) };
+  const steps: readonly Step[] = [
+    ...(record.startTime === undefined ? [{ kind: 'RecordBootstrap', bootstrap } as const] : []),
+    ...placeLatch(first),
+    voidTicket(o, first),
+    ...touch(o, first),
+  ];
+  return actIfAny('StartingMembers', `The operator starts ${first.name} with ${dataIn(record)}.`, steps);
+}

@@ -1,0 +1,89 @@
+// Limits the EtcdClusters of one namespace, because each one costs memory, metrics and requests. A cluster that the operator has ever worked on
+// always counts and is never refused: only the operator writes the status that shows this. Of a refused cluster, only the key is kept.
+import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
+import { etcdClusters } from '../../../crd/kinds.ts';
+import { orAbsent } from '../../../kube/absent.ts';
+import { namespaceIn } from '../../../kube/sharding/share-table.ts';
+import type { Change } from '../../../kube/watcher.ts';
+import { writeStatus } from '../../runtime/status.ts';
+import type { Ports } from '../reconcile.ts';
+import { eventOf } from '../report/plan.ts';
+import { tooManyClusters } from '../report/unobserved.ts';
+
+/** How often a refused cluster looks for room. That needs no request. */
+export const recheckMs = 30_000;
+
+const isRefused = ({ status }: EtcdCluster): boolean => status?.plan?.reason === 'TooManyClusters';
+
+const isAdmitted = (cluster: EtcdCluster): boolean => cluster.status?.plan !== undefined && !isRefused(cluster);
+
+/** Keys are `namespace/name`. */
+export class ClusterLimit {
+  readonly #max: number;
+  /** By namespace. */
+  readonly #admitted = new Map<string, Set<string>>();
+  /** `told`: the status has the refusal, for the current spec. */
+  readonly #candidates = new Map<string, 'new' | 'told'>();
+
+  constructor(max: number) {
+    this.#max = max;
+  }
+
+  /** For each change that the watch reports. */
+  note(key: string, cluster: EtcdCluster, change: Change): void {
+    if (change === 'DELETED') return this.forget(key);
+    if (isAdmitted(cluster)) return this.#admit(key);
+    if (isRefused(cluster)) {
+      this.forget(key);
+      this.#candidates.set(key, cluster.status?.observedGeneration === cluster.metadata?.generation ? 'told' : 'new');
+    } else if (this.#hasRoom(key)) this.#admit(key);
+    else this.#candidates.set(key, 'new');
+  }
+
+  /** The cluster no longer exists. */
+  forget(key: string): void {
+    const keys = this.#admitted.get(namespaceIn(key));
+    if (keys?.delete(key) === true && keys.size === 0) this.#admitted.delete(namespaceIn(key));
+    this.#candidates.delete(key);
+  }
+
+  /** The cluster has found no room so far. */
+  isCandidate(key: string): boolean {
+    return this.#candidates.has(key);
+  }
+
+  isTold(key: string): boolean {
+    return this.#candidates.get(key) === 'told';
+  }
+
+  /** Before each pass. False: the cluster gets none, and its status says why. */
+  async admits(ports: Ports, key: string): Promise<boolean> {
+    if (!this.#candidates.has(key)) return true;
+    if (this.#hasRoom(key)) this.#admit(key);
+    else if (!this.isTold(key)) await this.#refuse(ports, key);
+    if (this.#candidates.has(key)) ports.later(key, recheckMs);
+    return !this.#candidates.has(key);
+  }
+
+  /** The watch can be behind, so the cluster is read again. */
+  async #refuse({ sources, actors, onDecision }: Ports, key: string): Promise<void> {
+    const [namespace = '', name = ''] = key.split('/');
+    const cluster = await orAbsent(sources.kube.get(etcdClusters, { namespace, name }));
+    if (cluster === undefined) return this.forget(key);
+    if (isAdmitted(cluster)) return this.#admit(key);
+    const { decided, status } = tooManyClusters(cluster, sources.now(), this.#max);
+    await writeStatus(actors, etcdClusters, cluster, status);
+    if (!isRefused(cluster)) onDecision(cluster, status, decided, eventOf(status, decided));
+  }
+
+  #hasRoom(key: string): boolean {
+    const keys = this.#admitted.get(namespaceIn(key)) ?? new Set();
+    return keys.has(key) || keys.size < this.#max;
+  }
+
+  #admit(key: string): void {
+    const namespace = namespaceIn(key);
+    this.#admitted.set(namespace, (this.#admitted.get(namespace) ?? new Set<string>()).add(key));
+    this.#candidates.delete(key);
+  }
+}

@@ -1,0 +1,85 @@
+// Which clusters the operator looks at first: repairs, then everything else that runs, and creations last. The phases come from the watch,
+// so they are known before the first pass: after a start, clusters that were unwell go first.
+import type { EtcdCluster, EtcdClusterStatus, Phase } from '../../../crd/schema/etcdcluster.ts';
+import type { Priority } from '../../../kube/queue/lanes.ts';
+import { condition, type Pod } from '../../../kube/objects.ts';
+import type { Change } from '../../../kube/watcher.ts';
+import { memberOf } from '../observe/join.ts';
+
+/** `quiet`: usual, but a change of one of its objects can be the loss of a member. */
+type Standing = Priority | 'quiet';
+
+const standings: Readonly<Record<Phase, Standing>> = {
+  ActionNeeded: 'urgent',
+  Degraded: 'urgent',
+  Scaling: 'urgent',
+  // An edit in Git, or a new default version, updates all clusters together.
+  Updating: 'usual',
+  Healthy: 'quiet',
+  Standby: 'quiet',
+  Waiting: 'quiet',
+  Paused: 'quiet',
+  Hibernated: 'quiet',
+  Creating: 'low',
+  Deleting: 'lowest',
+};
+
+function standingOf({ phase = 'Creating', clusterID, bootstrap }: Partial<EtcdClusterStatus> = {}): Standing {
+  // A cluster that never had data has nothing to repair.
+  const hadData = (clusterID ?? bootstrap?.survivors) !== undefined;
+  return phase === 'ActionNeeded' && !hadData ? 'lowest' : standings[phase];
+}
+
+export class Precedence {
+  readonly #standings = new Map<string, Standing>();
+  readonly #changed = new Set<string>();
+  /** Of clusters in the phase Healthy. */
+  readonly #sizes = new Map<string, number>();
+  /** The members whose Pods are ready, and stay. */
+  readonly #ready = new Map<string, Set<string>>();
+  readonly #isStuck: (key: string) => boolean;
+
+  /** `isStuck`: the creation of the cluster gets nowhere. Its passes can be slow, for example with a webhook that does not answer. */
+  constructor(isStuck: (key: string) => boolean) {
+    this.#isStuck = isStuck;
+  }
+
+  /** `key` is `namespace/name`. */
+  note(key: string, { status }: EtcdCluster, change: Change): void {
+    if (change === 'DELETED') this.#standings.delete(key);
+    else this.#standings.set(key, standingOf(status));
+    if (change !== 'DELETED' && status?.phase === 'Healthy') this.#sizes.set(key, status.members?.length ?? 0);
+    else this.#sizes.delete(key);
+  }
+
+  notePod(key: string, pod: Pod, change: Change): void {
+    const [member, ready] = [memberOf(pod), this.#ready.get(key) ?? new Set<string>()];
+    const isReady = condition(pod, 'Ready')?.status === 'True';
+    if (member !== '' && isReady && change !== 'DELETED' && pod.metadata?.deletionTimestamp === undefined)
+      ready.add(member);
+    else ready.delete(member);
+    if (ready.size > 0) this.#ready.set(key, ready);
+    else this.#ready.delete(key);
+  }
+
+  /** An object of the cluster, or its node, has changed. */
+  noteChange(key: string): void {
+    if (this.#standings.has(key)) this.#changed.add(key);
+  }
+
+  notePass(key: string): void {
+    this.#changed.delete(key);
+  }
+
+  priorityOf(key: string): Priority {
+    const standing = this.#standings.get(key) ?? 'usual';
+    if (standing === 'low' && this.#isStuck(key)) return 'lowest';
+    if (standing !== 'quiet') return standing;
+    return this.#changed.has(key) || this.#lacksPod(key) ? 'urgent' : 'usual';
+  }
+
+  /** A replica that has just started has seen no change, and the status is from before the end of the last one. */
+  #lacksPod(key: string): boolean {
+    return (this.#ready.get(key)?.size ?? 0) < (this.#sizes.get(key) ?? 0);
+  }
+}

@@ -1,0 +1,168 @@
+// New clusters take turns. Otherwise the PVC and the Pod of a repair would wait behind a thousand others: for the provisioner, for the
+// scheduler, and for the kubelet. A creation that gets nowhere goes on without a turn, so it blocks no other.
+// Losing all this only lets more clusters begin at once. The numbers: docs/decisions/0041-overload.md
+import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
+import { milliseconds } from '../../../values/time.ts';
+
+const turns = 16;
+const turnsBesideRepair = 4;
+
+/** A creation loses its turn when its plan is this old. A repair counts until the cluster is healthy, and at most for this time after an act. */
+const patienceMs = 15_000;
+
+/** Also for a creation whose plans go round in circles, or that the operator cannot observe. */
+const longestTurnMs = 60_000;
+
+/** While others wait, one pass for all that Kubernetes has done in this time, instead of one for each change. */
+const gatherMs = 1_000;
+
+/** After these plans, it is up to Kubernetes and the members. */
+const upToOthers = new Set([
+  'Bootstrapping',
+  'WaitingForMembers',
+  'StartingMembers',
+  'NotifyingKubelets',
+  'WaitingForStart',
+  'ApplyingBudget',
+]);
+
+interface Turn {
+  readonly since: number;
+  isUpToOthers: boolean;
+}
+
+/** Keys are `namespace/name`. */
+export class Turns {
+  readonly #now: () => number;
+  readonly #onTurn: (key: string) => void;
+  /** By namespace, and the namespaces take turns too: one with 300 new clusters does not hold up another. */
+  readonly #waiting = new Map<string, Set<string>>();
+  #waitingCount = 0;
+  readonly #running = new Map<string, Turn>();
+  readonly #stuck = new Set<string>();
+  /** Until when each one counts. */
+  readonly #repairs = new Map<string, number>();
+
+  /** `now`: milliseconds since the epoch. `onTurn`: a cluster that has waited needs a pass. */
+  constructor(now: () => number, onTurn: (key: string) => void) {
+    this.#now = now;
+    this.#onTurn = onTurn;
+  }
+
+  /** For a cluster that has no objects yet. False: it waits from now on. */
+  take(key: string): boolean {
+    if (this.#running.has(key) || this.#stuck.has(key)) return true;
+    if (this.#waiting.size === 0 && this.#isFree()) {
+      this.#begin(key);
+      return true;
+    }
+    const namespace = namespaceOf(key);
+    const keys = this.#waiting.get(namespace) ?? new Set<string>();
+    if (!keys.has(key)) this.#waitingCount += 1;
+    this.#waiting.set(namespace, keys.add(key));
+    return false;
+  }
+
+  /** After each observation of any cluster. Without a status, the cluster is deleted, or another replica works on it. */
+  note(key: string, status: EtcdClusterStatus | undefined): void {
+    if (status !== undefined && (isCreation(status) || (this.#running.has(key) && isUnsettled(status)))) {
+      this.#noteCreation(key, status);
+    } else {
+      this.#forget(key);
+      if (status === undefined || status.phase === 'Healthy') this.#repairs.delete(key);
+      else if (this.#isRepair(status)) this.#repairs.set(key, this.#now() + patienceMs);
+    }
+    this.#giveTurns();
+  }
+
+  isStuck(key: string): boolean {
+    return this.#stuck.has(key);
+  }
+
+  isRepairing(): boolean {
+    for (const [key, until] of this.#repairs) if (until <= this.#now()) this.#repairs.delete(key);
+    return this.#repairs.size > 0;
+  }
+
+  /** Number of clusters that wait for their turn. */
+  waiting(): number {
+    return this.#waitingCount;
+  }
+
+  /** The cluster has a turn, and others wait for it. */
+  holdsUpOthers(key: string): boolean {
+    return this.#waiting.size > 0 && this.#running.has(key);
+  }
+
+  /** How long the pass after a change waits for more changes. */
+  gatherMs(key: string): number {
+    return this.#waiting.size > 0 && this.#running.get(key)?.isUpToOthers === true ? gatherMs : 0;
+  }
+
+  /** The least time until a pass that no change asks for. */
+  pauseMs(key: string): number {
+    return this.#waiting.get(namespaceOf(key))?.has(key) === true ? longestTurnMs : this.gatherMs(key);
+  }
+
+  #noteCreation(key: string, { plan }: EtcdClusterStatus): void {
+    if (plan === undefined || plan.reason === 'WaitingForTurn') return;
+    const turn = this.#running.get(key);
+    if (turn !== undefined) turn.isUpToOthers = upToOthers.has(plan.reason);
+    if (plan.action === undefined && this.#ageOf(plan) < patienceMs) return;
+    this.#forget(key);
+    this.#stuck.add(key);
+  }
+
+  #giveTurns(): void {
+    if (this.#waiting.size === 0) return;
+    for (const [key, { since }] of this.#running) {
+      if (this.#now() - since >= longestTurnMs && this.#running.delete(key)) this.#stuck.add(key);
+    }
+    for (const [namespace, keys] of this.#waiting) {
+      if (!this.#isFree()) return;
+      const [key = ''] = keys;
+      this.#forget(key);
+      this.#waiting.delete(namespace);
+      if (keys.size > 0) this.#waiting.set(namespace, keys);
+      this.#begin(key);
+      this.#onTurn(key);
+    }
+  }
+
+  #begin(key: string): void {
+    this.#running.set(key, { since: this.#now(), isUpToOthers: false });
+  }
+
+  #forget(key: string): void {
+    this.#running.delete(key);
+    this.#stuck.delete(key);
+    const namespace = namespaceOf(key);
+    const keys = this.#waiting.get(namespace);
+    if (keys?.delete(key) !== true) return;
+    this.#waitingCount -= 1;
+    if (keys.size === 0) this.#waiting.delete(namespace);
+  }
+
+  #isFree(): boolean {
+    return this.#running.size < (this.isRepairing() ? turnsBesideRepair : turns);
+  }
+
+  #isRepair({ phase, plan }: EtcdClusterStatus): boolean {
+    return phase === 'Degraded' && plan?.kind === 'Act' && this.#ageOf(plan) < patienceMs;
+  }
+
+  #ageOf({ sinceTime }: { readonly sinceTime: string }): number {
+    return this.#now() - milliseconds(sinceTime);
+  }
+}
+
+/** The end of a creation has another phase already. A first member that is late needs no repair. */
+const isUnsettled = ({ phase, plan }: EtcdClusterStatus): boolean => plan?.kind === 'Act' || phase === 'Degraded';
+
+/** A cluster whose spec stops it at the start asks for a turn again. */
+function isCreation({ phase, plan, clusterID, bootstrap }: EtcdClusterStatus): boolean {
+  if (phase === 'Creating') return true;
+  return phase === 'ActionNeeded' && clusterID === undefined && (bootstrap !== undefined || plan?.kind === 'Act');
+}
+
+const namespaceOf = (key: string): string => key.slice(0, key.indexOf('/'));

@@ -1,0 +1,91 @@
+// Steps on the feeder of a copy, and on the phase of the copy.
+import {
+  feederKeyFile,
+  type AddressedOrder,
+  type FeederState,
+  type Order,
+} from '../../../../agent/protocol/feed-task.ts';
+import type { StandbyPhase } from '../../../../crd/schema/etcdcluster.ts';
+import { EtcdError } from '../../../../errors.ts';
+import { pods, secrets } from '../../../../kube/objects.ts';
+import { createOneOf } from '../../../agent-pod/create.ts';
+import type { PodVariants } from '../../../agent-pod/pod.ts';
+import { clusterName } from '../../assess/identity.ts';
+import { feederLabels } from '../../desired/standby/feeder.ts';
+import { feederName } from '../../desired/names.ts';
+import { ownedMetadata } from '../../desired/user-fields.ts';
+import type { Observed } from '../../observed/observed.ts';
+import { at, type Clients, type Definitions } from '../definition.ts';
+
+export type StandbyStep =
+  | { readonly kind: 'SetPhase'; readonly phase: StandbyPhase }
+  /** The status has the number before the Pod exists. */
+  | { readonly kind: 'CreateFeeder'; readonly number: number; readonly pods: PodVariants }
+  | { readonly kind: 'DeleteFeeder'; readonly name: string; readonly uid: string }
+  | { readonly kind: 'CreateFeederKey' }
+  | { readonly kind: 'DeleteFeederKey'; readonly uid: string }
+  | OrderStep;
+
+export interface OrderStep {
+  readonly kind: 'OrderFeeder';
+  readonly host: string;
+  readonly order: AddressedOrder;
+}
+
+const secretOf = (o: Observed) => at(o, feederName(clusterName(o).name));
+
+export const giveOrder = ({ kube, feeders }: Clients, o: Observed, { host, order }: OrderStep): Promise<FeederState> =>
+  kube
+    .get(secrets, secretOf(o))
+    .then(({ data }) => feeders.order({ host, key: atob(data?.[feederKeyFile] ?? '') }, order));
+
+export const standbySteps: Definitions<StandbyStep> = {
+  SetPhase: {
+    // Nothing to do: the operator has just written the status.
+    execute: () => Promise.resolve(),
+    words: ({ phase }) => `writes status.standby.phase: ${phase}`,
+    target: ({ phase }) => phase,
+  },
+  CreateFeeder: {
+    execute: ({ kube }, _, step) => createOneOf(kube, step.pods),
+    words: (step) => `creates the Pod ${step.pods.pod.metadata?.name ?? ''}, which feeds the copy`,
+    target: () => 'feeder',
+  },
+  DeleteFeeder: {
+    execute: ({ kube }, o, { name, uid }) => kube.delete(pods, at(o, name), uid),
+    words: ({ name, uid }) => `deletes the Pod ${name} with UID ${uid}`,
+    target: ({ name }) => name,
+  },
+  CreateFeederKey: {
+    execute({ kube, etcd }, o) {
+      const metadata = ownedMetadata(clusterName(o), secretOf(o).name, feederLabels(clusterName(o)));
+      const data = { [feederKeyFile]: btoa(etcd.randomPassword()) };
+      return kube.create(secrets, { apiVersion: 'v1', kind: 'Secret', metadata, data });
+    },
+    words: () => 'creates the Secret of the feeder with a random key',
+    target: () => 'feeder',
+  },
+  DeleteFeederKey: {
+    execute: ({ kube }, o, { uid }) => kube.delete(secrets, secretOf(o), uid),
+    words: ({ uid }) => `deletes the Secret of the feeder with UID ${uid}`,
+    target: () => 'feeder',
+  },
+  OrderFeeder: {
+    execute: (clients, o, step) =>
+      giveOrder(clients, o, step).then((state) => {
+        // The steps behind this order let clients in.
+        if (step.order.kind === 'TakeOver' && (state.refused !== undefined || state.switch?.phase !== 'TakenOver'))
+          throw new EtcdError('Unavailable', 'the members have not taken over yet');
+        return state;
+      }),
+    words: ({ order }) => `gives the feeder the order ${order.kind}`,
+    target: ({ order }) => order.kind,
+  },
+};
+
+/** No step while no feeder answers. */
+export function orderFeeder({ standby }: Observed, order: Order): OrderStep[] {
+  const host = standby?.pods[0]?.running?.ip;
+  if (standby?.state === undefined || host === undefined) return [];
+  return [{ kind: 'OrderFeeder', host, order: { ...order, run: standby.state.run, stateTime: standby.state.time } }];
+}

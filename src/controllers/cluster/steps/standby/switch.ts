@@ -1,0 +1,80 @@
+// The steps of a switch: its notes, the orders to the feeder, and the changes to objects of the source.
+import { etcdClusters } from '../../../../crd/kinds.ts';
+import { annotations, labels } from '../../../../crd/labels.ts';
+import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
+import { pods, services } from '../../../../kube/objects.ts';
+import { copyToSwitch } from '../../assess/standby/copy-losses.ts';
+import { latchedClusterID } from '../../assess/identity.ts';
+import { switchID } from '../../assess/standby/switch.ts';
+import type { Observed } from '../../observed/observed.ts';
+import type { Owner } from '../../observed/standby/source-objects.ts';
+import { at, pairs, type Definitions } from '../definition.ts';
+import { orderFeeder, type StandbyStep } from './standby.ts';
+
+export interface MoveService {
+  readonly kind: 'MoveService';
+  readonly name: string;
+  readonly uid: string;
+  /** A null removes a label of the old selector. */
+  readonly selector: Readonly<Record<string, string | null>>;
+  /** `Early`: the Service does not wait for the kubelets to call the members ready. `Try`: a dry run of that. */
+  readonly how: 'Try' | 'Early' | 'Usual';
+  /** Only for a Service of an EtcdCluster: the owners that stay. Otherwise Kubernetes would delete the Service with the source. */
+  readonly owners?: readonly Owner[];
+}
+
+export type SwitchStep =
+  /** Nothing to do: the status is written before all steps, under the resourceVersion that the operator has read. */
+  | { readonly kind: 'RecordSwitch'; readonly note: SwitchStatus }
+  | MoveService
+  | { readonly kind: 'NoteReplaced'; readonly name: string; readonly uid: string; readonly note: string }
+  | { readonly kind: 'DeleteOldPod'; readonly name: string; readonly uid: string; readonly dryRun?: true };
+
+/** An etcd that ends waits for the open watches of its clients. */
+const graceSeconds = 1;
+
+export const switchSteps: Definitions<SwitchStep> = {
+  RecordSwitch: {
+    execute: () => Promise.resolve(),
+    words: () => 'writes status.switch',
+    target: ({ note }) => note.operation,
+  },
+  MoveService: {
+    execute({ kube }, o, { name, uid, selector, how, owners }) {
+      const unlabelled = { [labels.managedBy]: null, [labels.cluster]: null, [labels.clusterUID]: null };
+      const released = owners && { ownerReferences: [...owners], labels: unlabelled };
+      const spec = { selector, publishNotReadyAddresses: how !== 'Usual' || null };
+      return kube.patch(services, at(o, name), {
+        metadata: { uid, ...released },
+        spec,
+        dryRun: how === 'Try' || undefined,
+      });
+    },
+    words: ({ name, selector, how, owners }) =>
+      `${how === 'Try' ? 'as a dry run, ' : ''}${owners === undefined ? '' : 'separates the Service from its EtcdCluster, and '}sets the selector of the Service ${name}${pairs(selector)}${how === 'Usual' ? '' : ', also for Pods that are not ready'}`,
+    target: ({ name }) => name,
+  },
+  NoteReplaced: {
+    execute: ({ kube }, o, { name, uid, note }) =>
+      kube.patch(etcdClusters, at(o, name), { metadata: { uid, annotations: { [annotations.replacedBy]: note } } }),
+    words: ({ name }) => `notes on the EtcdCluster ${name} which cluster has taken over`,
+    target: ({ name }) => name,
+  },
+  DeleteOldPod: {
+    execute: ({ kube }, o, { name, uid, dryRun }) => kube.delete(pods, at(o, name), uid, { graceSeconds, dryRun }),
+    words: ({ name, uid, dryRun }) =>
+      `${dryRun === true ? 'as a dry run, ' : ''}deletes the old Pod ${name} with UID ${uid}, with a grace period of 1 s`,
+    target: ({ name }) => name,
+  },
+};
+
+/** No step while no feeder answers. */
+export function orderSwitch(o: Observed, note: SwitchStatus, kind: 'Fence' | 'TakeOver' | 'TakeBack'): StandbyStep[] {
+  const [copy, clusterID] = [copyToSwitch(o), latchedClusterID(o)];
+  if (clusterID === undefined) return [];
+  const terms = { operation: switchID(note), clusterID, copy, answered: note.answered ?? [] };
+  return orderFeeder(
+    o,
+    kind === 'TakeOver' ? { kind, ...terms, revision: String(note.revision ?? 0) } : { kind, ...terms },
+  );
+}

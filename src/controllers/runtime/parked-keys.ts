@@ -1,0 +1,92 @@
+// Each replica watches all namespaces, and makes passes only in its shares. Other keys are parked here until their share opens.
+// So a replica that gets a share lists nothing again, and knows at once which clusters are unwell.
+import type { Clock } from '../../kube/clock.ts';
+import type { Among, Shares } from '../../kube/sharding/own-shares.ts';
+import { namespaceIn } from '../../kube/sharding/share-table.ts';
+import type { Change } from '../../kube/watcher.ts';
+
+export interface ParkingOptions {
+  readonly shares: Shares;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly enqueue: (key: string) => void;
+  /** Of the keys of a share that opens, these are enqueued first: the first keys get the free workers. */
+  readonly isUrgent: (key: string) => boolean;
+  /** Another replica can work on this key now. Called once after its last pass. */
+  readonly onLeft: ((key: string) => void) | undefined;
+}
+
+/** Until then, the objects that belonged to a deleted one are gone too, and its last pass is over. */
+const deletedMs = 300_000;
+
+export class ParkedKeys {
+  readonly #options: ParkingOptions;
+  readonly #parked = new Set<string>();
+  /** Only with `onLeft`. */
+  readonly #admitted = new Set<string>();
+  /** The keys whose objects the watch has reported. */
+  readonly #existing = new Set<string>();
+  /** Since when each other key has had no object, the oldest first. A label can name any object, so these keys expire. */
+  readonly #missing = new Map<string, { readonly since: number; readonly isDeleted: boolean }>();
+
+  constructor(options: ParkingOptions) {
+    this.#options = options;
+    options.shares.listen({ opened: (among) => this.#opened(among), left: (among) => this.#left(among) });
+  }
+
+  /** False: the key is parked. */
+  admits(key: string): boolean {
+    if (!this.#existing.has(key) && !this.#missing.has(key)) this.#noteMissing(key, false);
+    const isOpen = this.#options.shares.isOpen(namespaceIn(key));
+    if (!isOpen) this.#parked.add(key);
+    else if (this.#options.onLeft !== undefined) this.#admitted.add(key);
+    return isOpen;
+  }
+
+  /** Makes the pass, or parks the key. */
+  async run(key: string, pass: () => Promise<void>): Promise<void> {
+    if (this.admits(key)) await this.#options.shares.during(namespaceIn(key), pass);
+  }
+
+  /** The object that the key names has changed. */
+  note(key: string, change: Change): void {
+    this.#missing.delete(key);
+    if (change !== 'DELETED') return void this.#existing.add(key);
+    this.#existing.delete(key);
+    this.#noteMissing(key, true);
+  }
+
+  #noteMissing(key: string, isDeleted: boolean): void {
+    const now = this.#options.clock.now();
+    this.#missing.set(key, { since: now, isDeleted });
+    for (const [old, { since }] of this.#missing) {
+      if (now - since < deletedMs) return;
+      for (const keys of [this.#missing, this.#parked, this.#admitted]) keys.delete(old);
+    }
+  }
+
+  /** The watch has lately reported the deletion of its object. */
+  isDeleted(key: string): boolean {
+    return this.#missing.get(key)?.isDeleted === true;
+  }
+
+  #opened(among: Among): void {
+    const { enqueue, isUrgent } = this.#options;
+    const { urgent = [], others = [] } = Object.groupBy(taken(this.#parked, among), (key) =>
+      isUrgent(key) ? 'urgent' : 'others',
+    );
+    for (const key of [...urgent, ...others]) enqueue(key);
+  }
+
+  #left(among: Among): void {
+    for (const key of taken(this.#admitted, among)) {
+      this.#parked.add(key);
+      this.#options.onLeft?.(key);
+    }
+  }
+}
+
+function taken(keys: Set<string>, among: Among): readonly string[] {
+  const found = [...keys].filter((key) => among(namespaceIn(key)));
+  for (const key of found) keys.delete(key);
+  return found;
+}

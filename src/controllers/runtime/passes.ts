@@ -1,0 +1,207 @@
+// The pass that the small controllers share: observe → plan → report → act. A controller is a record of what it does in each of these, and
+// `startController` runs it. The status is written first, under the resourceVersion that was read. So two operators never do the same twice.
+import type { Condition } from '../../crd/schema/status.ts';
+import { disposition, isInEndingNamespace, KubeError } from '../../errors.ts';
+import type { Told } from '../../kube/events.ts';
+import type { Kube, Name } from '../../kube/kube.ts';
+import type { Kind, KubeObject } from '../../kube/objects.ts';
+import type { Change } from '../../kube/watcher.ts';
+import { same } from '../../values/same.ts';
+import { endpointEvent } from '../shared/foreign-endpoint.ts';
+import {
+  keyOf,
+  scopesOf,
+  startLoop,
+  type Controller,
+  type ControllerOptions,
+  type Loop,
+  type LoopOptions,
+} from './loop.ts';
+import { writeStatus, type Writer } from './status.ts';
+
+type Subject = LoopOptions['subject'];
+
+type WithConditions = KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } | undefined };
+
+/** What a controller reads from. */
+export interface PassSources {
+  readonly kube: Kube;
+  /** Milliseconds since the epoch. */
+  readonly now: () => number;
+}
+
+/** `O`: what it observes. `P`: its plan. `S`: what it reads from. */
+export interface SmallController<K extends Subject, O extends Record<K, WithConditions>, P, S = PassSources> {
+  /** What logs and metrics call the object, and the field of `O` that has it. */
+  readonly subject: K;
+  readonly kind: Kind<O[K]>;
+  /** Other objects whose changes cause a pass. */
+  readonly related?: readonly Related[];
+  /** For so many milliseconds, the object that a watch reports needs no pass. For kinds with thousands of objects that are over. */
+  readonly restsMs?: (object: O[K], change: Change) => number;
+  /** `open`: how many objects have a pass now or later. Returns the milliseconds that count instead. */
+  readonly paced?: (ms: number, open: number) => number;
+  /** All reads. Undefined: there is nothing to do, for example because the object does not exist. */
+  readonly observe: (sources: S, at: Required<Name>) => Promise<O | undefined>;
+  /** Pure. */
+  readonly plan: (o: O) => P;
+  /** The status. Pure. */
+  readonly report: (o: O, plan: P) => O[K]['status'];
+  /** The Event and the line in the log, when the status or the reason of a condition has changed. */
+  readonly event: (plan: P, status: O[K]['status']) => Told | undefined;
+  /** All writes besides the status. The object has the resourceVersion of the last write. */
+  readonly act: (writer: Writer, object: O[K], plan: P) => Promise<void>;
+  /** The status follows the act, and can have its result. Only for writes that do no harm if two operators make them. */
+  readonly actsFirst?: true;
+  /** Kubernetes has refused a write of `act`, for a quota or a policy for example. Undefined: the status stays, and the pass fails. */
+  readonly afterRefusal?: (o: O, plan: P, refusal: KubeError) => AfterRefusal<P> | undefined;
+  /** Milliseconds until the next pass. Undefined: only after a change. */
+  readonly nextPassMs: (o: O, plan: P) => number | undefined;
+}
+
+interface Related {
+  readonly kind: Kind<KubeObject>;
+  /** Only objects with these labels are watched. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** The label that names the object of the pass, in the same namespace. */
+  readonly nameLabel: string;
+}
+
+interface AfterRefusal<P> {
+  /** The status reports this plan instead. The pass does not act on it. */
+  readonly plan: P;
+  /** The pass then fails, and the queue backs off. Otherwise the plan says when the next pass follows. */
+  readonly fails: boolean;
+}
+
+export function startController<K extends Subject, O extends Record<K, WithConditions>, P, S>(
+  options: ControllerOptions,
+  controller: SmallController<K, O, P, S>,
+  sources: S,
+): Controller {
+  const { subject, kind, related = [], restsMs = () => 0, paced = (ms) => ms } = controller;
+  const loop: Loop = startLoop(options, {
+    subject,
+    watches: scopesOf(options.namespaces).flatMap((scope) => [
+      { kind, scope },
+      ...related.map(({ kind, labels }) => ({ kind, scope: labels === undefined ? scope : { ...scope, labels } })),
+    ]),
+    onChange(changed, object, change) {
+      const ms = isOfKind(kind, object) ? restsMs(object, change) : 0;
+      const key = changed === kind ? keyOf(object) : keyInLabel(related, changed, object);
+      if (key === undefined || ms === Infinity) return;
+      if (ms > 0) loop.later(key, ms);
+      else loop.enqueue(key);
+    },
+    pass: (key) => runPass(controller, ports, key),
+  });
+  const later = (key: string, ms: number): void => loop.later(key, paced(ms, loop.size()));
+  const ports = portsOf(options, { ...loop, later }, subject, sources);
+  return loop;
+}
+
+export const isOfKind = <T extends KubeObject>({ kind }: Kind<T>, object: KubeObject): object is T =>
+  object.kind === kind;
+
+function keyInLabel(
+  related: readonly Related[],
+  changed: Kind<KubeObject>,
+  { metadata }: KubeObject,
+): string | undefined {
+  const label = related.find(({ kind }) => kind === changed)?.nameLabel;
+  const name = label === undefined ? undefined : metadata?.labels?.[label];
+  return name === undefined || name === '' ? undefined : `${metadata?.namespace ?? ''}/${name}`;
+}
+
+/** After a write that was based on old data. */
+export const observeAgainMs = 200;
+
+/** `key` is `namespace/name`. A throw makes the queue back off. */
+export async function runPass<K extends Subject, O extends Record<K, WithConditions>, P, S>(
+  controller: SmallController<K, O, P, S>,
+  ports: PassPorts<S>,
+  key: string,
+): Promise<void> {
+  const [namespace = '', name = ''] = key.split('/');
+  const o = await controller.observe(ports.sources, { namespace, name });
+  if (o === undefined) return;
+  try {
+    const plan = await carryOut(controller, ports, o, controller.plan(o));
+    const ms = controller.nextPassMs(o, plan);
+    if (ms !== undefined) ports.later(key, ms);
+  } catch (error) {
+    if (disposition(error) !== 'observeAgain') throw error;
+    ports.later(key, observeAgainMs);
+  }
+}
+
+/** Resolves to the plan that the status reports in the end. */
+async function carryOut<K extends Subject, O extends Record<K, WithConditions>, P, S>(
+  controller: SmallController<K, O, P, S>,
+  ports: PassPorts<S>,
+  observed: O,
+  plan: P,
+): Promise<P> {
+  const { subject, act, actsFirst = false, afterRefusal } = controller;
+  const o = actsFirst ? observed : await writeReport(controller, ports, observed, plan);
+  try {
+    await act(ports, o[subject], plan);
+  } catch (error) {
+    const instead = isToReport(error) ? afterRefusal?.(o, plan, error) : undefined;
+    if (instead === undefined) throw error;
+    await writeReport(controller, ports, o, instead.plan);
+    if (instead.fails) throw error;
+    return instead.plan;
+  }
+  if (actsFirst) await writeReport(controller, ports, o, plan);
+  return plan;
+}
+
+const isToReport = (error: unknown): error is KubeError =>
+  error instanceof KubeError && disposition(error) === 'retrySlowly' && !isInEndingNamespace(error);
+
+/** Writes the status if it has changed. Resolves to the observation with the object as it is then. */
+async function writeReport<K extends Subject, O extends Record<K, WithConditions>, P, S>(
+  { subject, kind, report, event }: SmallController<K, O, P, S>,
+  ports: PassPorts<S>,
+  o: O,
+  plan: P,
+): Promise<O> {
+  const object = o[subject];
+  const status = report(o, plan);
+  if (same(status, object.status)) return o;
+  const written = await writeStatus(ports, kind, object, status);
+  const news = headline(status) === headline(object.status) ? undefined : event(plan, status);
+  for (const told of [news, endpointEvent(object.status, status)]) if (told !== undefined) ports.onNews(object, told);
+  return { ...o, [subject]: written };
+}
+
+const headline = (status: WithConditions['status']): string =>
+  (status?.conditions ?? []).map((c) => `${c.type} ${c.status} ${c.reason}`).join();
+
+/** What a pass works with. */
+export interface PassPorts<S> extends Writer {
+  readonly sources: S;
+  /** Asks for the next pass, in milliseconds. */
+  readonly later: (key: string, ms: number) => void;
+  /** For the log and the Events. */
+  readonly onNews: (object: KubeObject, event: Told) => void;
+}
+
+/** `subject`: what the log calls the object. */
+export const portsOf = <S>(
+  { writer, mayWrite, events, log }: ControllerOptions,
+  loop: Loop,
+  subject: Subject,
+  sources: S,
+): PassPorts<S> => ({
+  sources,
+  kube: writer,
+  mayWrite,
+  later: loop.later,
+  onNews(object, event) {
+    const { reason, message } = event;
+    log.info({ [subject]: keyOf(object), reason, message }, 'decided');
+    events.record(object, event);
+  },
+});

@@ -1,0 +1,50 @@
+// Writes the status of an object under the resourceVersion that was read. This protects two operators from each other: the one with the older
+// view gets a Conflict, and observes again.
+import { annotations } from '../../crd/labels.ts';
+import { orAbsent, unlessRefused } from '../../kube/absent.ts';
+import type { Kube } from '../../kube/kube.ts';
+import type { Kind, KubeObject, ObjectMeta } from '../../kube/objects.ts';
+import { trimmed } from '../../kube/trimmed.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+
+export interface Writer {
+  /** For writes. */
+  readonly kube: Kube;
+  /** Throws when a Lease is about to pass to another replica or operator. */
+  readonly mayWrite: (namespace: string) => void;
+}
+
+/** Resolves to the object with the status and the resourceVersion that this write made. */
+export async function writeStatus<T extends KubeObject & { readonly status?: unknown }>(
+  { kube, mayWrite }: Writer,
+  kind: Kind<T>,
+  object: T,
+  status: T['status'],
+): Promise<T> {
+  const { name, namespace, resourceVersion } = object.metadata ?? {};
+  mayWrite(namespace ?? '');
+  const written = await kube.apply<KubeObject & { readonly status?: T['status'] }>(
+    kind,
+    {
+      apiVersion: kind.apiVersion,
+      kind: kind.kind,
+      metadata: withoutUndefined<ObjectMeta>({ name, namespace, resourceVersion }),
+      status,
+    },
+    'status',
+  );
+  return trimmed({ ...object, metadata: written.metadata, status: written.status });
+}
+
+/** An annotation, by default the part of the status that a backup of the object keeps (crd/origin.ts). A policy or an older role that refuses this stops no work. */
+export async function writeNote<T extends KubeObject>(
+  kube: Kube,
+  kind: Kind<T>,
+  object: T,
+  note: string,
+  annotation: string = annotations.origin,
+): Promise<void> {
+  const { namespace = '', name = '', uid = '' } = object.metadata ?? {};
+  const metadata = { uid, annotations: { [annotation]: note } };
+  await unlessRefused(orAbsent(kube.patch(kind, { namespace, name }, { metadata })));
+}

@@ -1,0 +1,59 @@
+// Tells the owner of an object that a list in its namespace exceeds a limit, so that the object gets no pass.
+import { dated } from '../../crd/conditions.ts';
+import { etcdClusters, etcdOperations, etcdSnapshots } from '../../crd/kinds.ts';
+import { reasons } from '../../crd/reasons.ts';
+import type { Condition } from '../../crd/schema/status.ts';
+import type { KubeError } from '../../errors.ts';
+import { orAbsent } from '../../kube/absent.ts';
+import type { Told } from '../../kube/events.ts';
+import type { Kind, KubeObject } from '../../kube/objects.ts';
+import { same } from '../../values/same.ts';
+import type { ControllerOptions } from './loop.ts';
+import { writeStatus } from './status.ts';
+
+const tooLargeEvent = ({ message }: KubeError): Told => ({
+  type: 'Warning',
+  reason: 'TooManyObjects',
+  message: `The operator does not work on this object, because ${message}. ${reasons.TooManyObjects.action}`,
+});
+
+interface Status {
+  readonly conditions?: readonly Condition[];
+  readonly completionTime?: string;
+  readonly result?: string;
+}
+
+type Reported = KubeObject & { readonly status?: Status | undefined };
+
+/** The status of an EtcdCluster belongs to the pass over the cluster, so its other controllers only record the Event. */
+export async function reportTooLarge(
+  { kube, writer, mayWrite, events }: ControllerOptions,
+  kind: Kind<Reported>,
+  key: string,
+  refusal: KubeError,
+): Promise<void> {
+  const [namespace = '', name = ''] = key.split('/');
+  const object = await orAbsent(kube.get(kind, { namespace, name }));
+  if (object === undefined) return;
+  const conditions = kind.kind === etcdClusters.kind ? undefined : tooLargeConditions(object, refusal, Date.now());
+  if (conditions !== undefined && same(conditions, object.status?.conditions)) return;
+  if (conditions !== undefined)
+    await writeStatus({ kube: writer, mayWrite }, kind, object, { ...object.status, conditions });
+  events.record(object, tooLargeEvent(refusal));
+}
+
+/**
+ * The conditions with which a schedule or a user is no longer Ready, and an open snapshot or operation is Stalled. Undefined: only the Event
+ * tells it. A result stays as it is, and a snapshot or operation without conditions counts as one that the operator has never seen.
+ */
+function tooLargeConditions(object: Reported, refusal: KubeError, now: number): Condition[] | undefined {
+  const { conditions, completionTime, result } = { ...object.status };
+  const isTask = object.kind === etcdSnapshots.kind || object.kind === etcdOperations.kind;
+  if (isTask && (conditions === undefined || (completionTime ?? result) !== undefined)) return undefined;
+  const { reason, message } = tooLargeEvent(refusal);
+  const changed = [
+    dated(object, now, 'Stalled', { status: 'True', reason, message }),
+    ...(isTask ? [] : [dated(object, now, 'Ready', { status: 'False', reason, message })]),
+  ];
+  return [...(conditions ?? []).filter(({ type }) => !changed.some((each) => each.type === type)), ...changed];
+}

@@ -1,0 +1,49 @@
+// Which EtcdSnapshots can be a base of the history of a cluster: a restore to a moment starts with one, and replays the writes behind it. Pure.
+import { folderOf } from '../../agent/protocol/names.ts';
+import { isCorrupt } from '../../agent/protocol/wanted.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
+import { isDataMissing } from '../../crd/labels.ts';
+import { isSameStore } from '../../crd/helpers/same-store.ts';
+import { milliseconds } from '../../values/time.ts';
+
+/** The cluster IDs that this EtcdCluster had before its restores. */
+export const earlierIDs = ({ status }: EtcdCluster): readonly string[] => [
+  ...new Set((status?.recoveries ?? []).map(({ clusterID }) => clusterID)),
+];
+
+/** The snapshot is whole, has data of this very EtcdCluster, and is in the folder that has its history. */
+export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean {
+  const { result, location, clusterID = '', contains } = status ?? {};
+  if (result !== 'Succeeded' || location === undefined || isCorrupt(contains)) return false;
+  return [cluster.status?.clusterID, ...earlierIDs(cluster)].includes(clusterID) && isBeside(cluster, location);
+}
+
+/** A base that the status can offer: the store has its data, and the keys of the history open it. */
+export const isUsableBase = (cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
+  isBase(cluster, snapshot) && !isDataMissing(snapshot) && hasKeysOfHistory(cluster, snapshot);
+
+/** A snapshot can have its own `encryption`, for example for an offline key. */
+export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): boolean {
+  const own = spec.encryption?.recipients ?? [];
+  const ofHistory = cluster.spec.backup?.encryption?.recipients ?? [];
+  return own.length === 0 || (ofHistory.length > 0 && ofHistory.every((recipient) => own.includes(recipient)));
+}
+
+type Location = NonNullable<NonNullable<EtcdSnapshot['status']>['location']>;
+
+export function isBeside({ metadata, spec }: EtcdCluster, { destination, manifest }: Location): boolean {
+  const { namespace = '', name = '' } = metadata ?? {};
+  const own = spec.backup?.destination;
+  return own !== undefined && isSameStore(own, destination) && manifest.startsWith(folderOf(own, { namespace, name }));
+}
+
+/** A snapshot has all writes from before this time; milliseconds since the epoch. */
+export const takenAt = ({ metadata, status }: EtcdSnapshot): number =>
+  milliseconds(status?.startTime ?? metadata?.creationTimestamp ?? '');
+
+/** A history has a base for each day. */
+export const baseEveryMs = 24 * 3_600_000;
+
+/** A copy takes in 6,400 transactions a second or more. So these need less than 5 minutes. */
+export const mostTransactions = 1_500_000;

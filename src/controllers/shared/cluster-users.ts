@@ -1,0 +1,30 @@
+// Lists the EtcdUsers that name one cluster, without the namespaces that are too large to read.
+// Danger avoided: Kubernetes 1.30 cannot select EtcdUsers by their cluster, so a cluster lists those of all namespaces. One namespace could
+// make that list slow for every cluster, and delay its repairs.
+import { clusterOfUser } from '../../crd/helpers/access.ts';
+import { maxUserBytes } from '../../crd/helpers/accounts.ts';
+import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
+import type { EtcdUser } from '../../crd/schema/etcduser.ts';
+import { etcdUsers } from '../../crd/kinds.ts';
+import type { ListOptions } from '../../kube/kube.ts';
+import type { WatchedSizes } from '../../kube/watched-sizes.ts';
+
+export interface UserScopes {
+  /** The namespaces that the operator watches. Default: all. */
+  readonly namespaces?: readonly string[];
+  /** Default: no namespace is too large. */
+  readonly sizes?: WatchedSizes;
+}
+
+/** One list for all namespaces, or one for each that is watched. `skipped`: the namespaces that they leave out. */
+export function userLists(
+  { namespaces = [], sizes }: UserScopes,
+  { metadata: { namespace: home = '', name } = {} }: EtcdCluster,
+): { readonly lists: readonly ListOptions<EtcdUser>[]; readonly skipped: readonly string[] } {
+  const skipped = sizes?.above(etcdUsers, maxUserBytes).filter((namespace) => namespace !== home) ?? [];
+  const where = (user: EtcdUser): boolean =>
+    clusterOfUser(user).namespace === home && clusterOfUser(user).name === name;
+  if (namespaces.length === 0) return { lists: [{ where, exceptNamespaces: skipped }], skipped };
+  const read = namespaces.filter((namespace) => !skipped.includes(namespace));
+  return { lists: read.map((namespace) => ({ where, namespace })), skipped };
+}

@@ -1,0 +1,64 @@
+// Reads which members of a cluster an agent can ask, and which etcd they run.
+import type { EtcdCluster, MemberStatus } from '../../crd/schema/etcdcluster.ts';
+import { annotations, inQuorumGate, labels } from '../../crd/labels.ts';
+import type { Kube } from '../../kube/kube.ts';
+import { condition, pods, type Pod } from '../../kube/objects.ts';
+
+export interface MemberSeen {
+  readonly name: string;
+  readonly host: string;
+  readonly serverName: string;
+  /** The member ID of etcd, in hexadecimal. */
+  readonly id: string;
+  readonly isLeader: boolean;
+  /** The member accepts clients with TLS only. */
+  readonly hasTLS: boolean;
+  /** X.Y.Z that the member runs. */
+  readonly version: string;
+  /** The image of its container. */
+  readonly image: string;
+}
+
+/** Healthy voters that clients can use, the leader last. */
+export async function membersOf(kube: Kube, cluster: EtcdCluster): Promise<readonly MemberSeen[]> {
+  const { namespace = '', name = '', uid = '' } = cluster.metadata ?? {};
+  const { items } = await kube.list(pods, { namespace, labels: { [labels.cluster]: name, [labels.clusterUID]: uid } });
+  const voters = (cluster.status?.members ?? []).filter(({ role, healthy }) => role === 'voter' && healthy);
+  // Clients cannot use the others, for example because they have wrong data.
+  const open = items.filter((pod) => condition(pod, inQuorumGate)?.status !== 'False');
+  const seen = voters.map((voter) => memberSeen(voter, open)).filter((member) => member !== undefined);
+  return [...seen.filter(({ isLeader }) => !isLeader), ...seen.filter(({ isLeader }) => isLeader)];
+}
+
+/** Undefined while the member cannot be reached. */
+function memberSeen({ name, id, version, leader = false }: MemberStatus, all: readonly Pod[]): MemberSeen | undefined {
+  const pod = all.find(({ metadata }) => metadata?.name === name);
+  const host = pod?.status?.podIP;
+  if (id === undefined || version === undefined || pod === undefined || host === undefined) return undefined;
+  const hasTLS = acceptsOnlyTLS(pod);
+  return {
+    name,
+    id,
+    host,
+    isLeader: leader,
+    serverName: hasTLS ? nameOfService(pod) : nameOf(pod),
+    version,
+    image: etcdImageOf(pod),
+    hasTLS,
+  };
+}
+
+const acceptsOnlyTLS = ({ metadata }: Pod): boolean =>
+  (metadata?.annotations?.[annotations.clientTLS] ?? 'Off') !== 'Off';
+
+const etcdImageOf = ({ spec }: Pod): string => spec?.containers.find(({ name }) => name === 'etcd')?.image ?? '';
+
+/** The certificates of members have this name, also those of another issuer. */
+const nameOfService = ({ metadata }: Pod): string =>
+  `${metadata?.labels?.[labels.cluster] ?? ''}-client.${metadata?.namespace ?? ''}.svc`;
+
+/** The DNS name, as Kubernetes makes it. */
+function nameOf({ metadata, spec }: Pod): string {
+  const { hostname = '', subdomain = '' } = spec ?? {};
+  return `${hostname}.${subdomain}.${metadata?.namespace ?? ''}.svc`;
+}

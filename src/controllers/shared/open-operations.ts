@@ -1,0 +1,67 @@
+// A namespace can have thousands of finished EtcdOperations, and Kubernetes 1.30 cannot leave them out of a list. So a controller lists them only
+// for a cluster that possibly has an open one. Danger avoided: an open operation is overlooked. So only a list proves that there is none.
+import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
+import { etcdOperations } from '../../crd/kinds.ts';
+import { orUnknown } from '../../kube/absent.ts';
+import type { Kube, Name } from '../../kube/kube.ts';
+import { namespaceIn } from '../../kube/sharding/share-table.ts';
+import type { Change } from '../../kube/watcher.ts';
+
+interface Namespace {
+  /** The clusters that possibly have an open operation. Absent until a list has answered. */
+  busy?: Set<string>;
+  /** Counts the open operations that the watch has reported. */
+  heard: number;
+}
+
+const isOpen = ({ status }: EtcdOperation): boolean => status?.completionTime === undefined;
+
+/** False for a finished operation that a new watch reports, and for its deletion. */
+export const isNews = (operation: EtcdOperation, change: Change): boolean => isOpen(operation) || change === 'MODIFIED';
+
+export class OpenOperations {
+  readonly #namespaces = new Map<string, Namespace>();
+  readonly #isWatching: () => boolean;
+
+  /** `isWatching`: a watch calls `note` for each change. Default: each question makes a list. */
+  constructor(isWatching: () => boolean = () => false) {
+    this.#isWatching = isWatching;
+  }
+
+  note(operation: EtcdOperation): void {
+    const known = this.#namespaces.get(operation.metadata?.namespace ?? '');
+    if (known === undefined || !isOpen(operation)) return;
+    known.heard += 1;
+    known.busy?.add(operation.spec.clusterName);
+  }
+
+  /** After a gap in the watch, and when another replica has worked so far. */
+  clear(): void {
+    this.#namespaces.clear();
+  }
+
+  /** For a cluster (`namespace/name`) that is deleted, or that another replica works on. */
+  forget(key: string): void {
+    this.#namespaces.delete(namespaceIn(key));
+  }
+
+  /** Without the CRD, or without the permission to list, the operator works as if there were none. Without `cached`, it always lists. */
+  async of(kube: Kube, { namespace, name }: Required<Name>, cached: boolean): Promise<readonly EtcdOperation[]> {
+    const known = this.#watched(namespace);
+    if (cached && known.busy?.has(name) === false) return [];
+    const { heard } = known;
+    const found = await orUnknown(kube.list(etcdOperations, { namespace, cached, where: isOpen }));
+    if (found === undefined) return [];
+    const open = found.items;
+    if (known.heard === heard) known.busy = new Set(open.map(({ spec }) => spec.clusterName));
+    return open.filter(({ spec }) => spec.clusterName === name);
+  }
+
+  /** While the watch is silent, nothing is known, and nothing is kept. */
+  #watched(namespace: string): Namespace {
+    if (!this.#isWatching()) return { heard: 0 };
+    const known = this.#namespaces.get(namespace) ?? { heard: 0 };
+    this.#namespaces.set(namespace, known);
+    return known;
+  }
+}

@@ -1,0 +1,44 @@
+// What etcd has of one EtcdUser: a role, and one or two users. Pure.
+// The name of the role says whose they are. So etcd itself shows what the operator has to remove, also in a snapshot, and without any notes.
+import { accountRoles } from '../../etcd/auth.ts';
+import type { Grant } from './grants.ts';
+
+/** An EtcdUser that gets another name or login gets another account. */
+export type Account = Pick<Grant, 'namespace' | 'uid' | 'login' | 'user'>;
+
+export const roleOf = ({ namespace, uid, login, user }: Account): string =>
+  `${accountRoles}${namespace}/${uid}/${login}/${user}`;
+
+/** Undefined for each other role. */
+export function accountOf(role: string): Account | undefined {
+  if (!role.startsWith(accountRoles)) return undefined;
+  const [namespace = '', uid = '', login, ...rest] = role.slice(accountRoles.length).split('/');
+  const user = rest.join('/');
+  return (login === 'Certificate' || login === 'Password') && user !== '' ? { namespace, uid, login, user } : undefined;
+}
+
+/**
+ * The users of the operator, and the common names in the certificates of each cluster. The JSON gateway passes a call without a login on with
+ * the certificate of its member, so each client would have the rights of a user named server.
+ */
+export const reservedNames: readonly string[] = ['root', '_operator', 'client', 'server', 'peer'];
+
+/** Even turns of a password have the first name, and odd turns the second. */
+export const usernamesOf = ({ login, user }: Account): readonly string[] =>
+  login === 'Password' ? [user, `${user}.alternate`] : [user];
+
+/** A ConfigMap holds 1 MiB, and the note about an EtcdUser with the longest names has about 1 KiB. */
+export const mostAccounts = { inCluster: 1000, inNamespace: 250 } as const;
+
+/** For the EtcdUsers of one namespace: about 2,000 EtcdUsers as kubectl applies them. */
+export const maxUserBytes = 8 * 1024 ** 2;
+
+/** The limit that keeps one more EtcdUser of this namespace out of the notes. */
+export function limitReached(
+  accounts: readonly Pick<Account, 'namespace'>[],
+  namespace: string,
+): keyof typeof mostAccounts | undefined {
+  if (accounts.length >= mostAccounts.inCluster) return 'inCluster';
+  const neighbours = accounts.filter((each) => each.namespace === namespace);
+  return neighbours.length >= mostAccounts.inNamespace ? 'inNamespace' : undefined;
+}

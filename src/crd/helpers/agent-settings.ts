@@ -1,0 +1,25 @@
+// The ConfigMap that keeps the settings of agents after their cluster is deleted: its name, and the restriction of destinations in it. Pure.
+import type { Name } from '../../kube/kube.ts';
+import type { ConfigMap } from '../../kube/objects.ts';
+import { jsonIn } from '../../values/json.ts';
+import type { Restriction } from './destination-policy.ts';
+import type { EtcdClusterSpec } from '../schema/etcdcluster.ts';
+import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
+
+export const settingsAt = ({ metadata, spec }: EtcdSnapshot): Required<Name> => ({
+  namespace: metadata?.namespace ?? '',
+  name: `${spec.clusterName}-agent-settings`,
+});
+
+/** Exists only for a cluster with `restrictDestination`, and has its destination. Not part of `spec.json`: older operators refuse other fields there. */
+export const restrictionKey = 'restrictDestination';
+
+export const restrictionText = ({ backup }: Pick<EtcdClusterSpec, 'backup'>): string | undefined =>
+  backup?.restrictDestination === true ? `${JSON.stringify(backup.destination ?? null, undefined, 2)}\n` : undefined;
+
+/** A text that is no destination allows none. */
+export function keptRestrictions(kept: ConfigMap | undefined): readonly Restriction[] {
+  const text = kept?.data?.[restrictionKey];
+  const owner = `ConfigMap ${kept?.metadata?.name ?? ''}`;
+  return text === undefined ? [] : [{ owner, destination: Object(jsonIn(text)) }];
+}

@@ -1,0 +1,85 @@
+// Decides what `backup.restrictDestination` allows. Snapshots, schedules and restores all ask `violationOf`. Pure.
+// Danger avoided: somebody who is only allowed to take snapshots makes an agent send a Secret, a cloud token or the data to their own server.
+// Why stored snapshots are exempt: docs/decisions/0043-restricted-destinations.md
+import type { Destination } from '../schema/destination.ts';
+import type { EtcdCluster } from '../schema/etcdcluster.ts';
+import type { EtcdSnapshot, EtcdSnapshotSpec } from '../schema/etcdsnapshot.ts';
+import type { Restore } from '../schema/restore.ts';
+import { same } from '../../values/same.ts';
+
+/** The only destination and recipients that one cluster allows. */
+export interface Restriction {
+  /** The object that has the setting, such as `EtcdCluster shop`. */
+  readonly owner: string;
+  /** Absent: no destination is allowed. */
+  readonly destination?: Destination | undefined;
+  readonly encryption?: EtcdSnapshotSpec['encryption'] | undefined;
+}
+
+/** What the author of an object has chosen. An absent field comes from the cluster. */
+export interface Request {
+  readonly destination?: Destination | undefined;
+  readonly encryption?: EtcdSnapshotSpec['encryption'] | undefined;
+  /** Whole names of objects or folders in the store. */
+  readonly paths?: readonly string[];
+}
+
+export interface Violation {
+  readonly field: keyof Request;
+  /** For the middle of a message. */
+  readonly cause: string;
+}
+
+/** Empty if the cluster allows everything. */
+export function restrictionsOf({ metadata, spec }: EtcdCluster): readonly Restriction[] {
+  const { restrictDestination, destination, encryption } = spec.backup ?? {};
+  return restrictDestination === true
+    ? [{ owner: `EtcdCluster ${metadata?.name ?? ''}`, destination, encryption }]
+    : [];
+}
+
+/** Undefined if there is no restriction, or if one of them allows the whole request. */
+export function violationOf(restrictions: readonly Restriction[], request: Request): Violation | undefined {
+  const violations = restrictions.map((restriction) => violationOfOne(restriction, request));
+  return violations.includes(undefined) ? undefined : violations[0];
+}
+
+function violationOfOne({ owner, ...own }: Restriction, request: Request): Violation | undefined {
+  const { destination, encryption, paths = [] } = request;
+  const allowing = (field: keyof Request, what: string): Violation => ({
+    field,
+    cause: `restrictDestination of ${owner} allows only ${what}`,
+  });
+  if (destination !== undefined && !same(destination, own.destination))
+    return allowing('destination', 'its own destination');
+  if (encryption !== undefined && !same(recipientsOf(request), recipientsOf(own)))
+    return allowing('encryption', 'its own recipients');
+  const isInside = paths.every((path) => isBelow(path, own.destination?.prefix));
+  return isInside ? undefined : allowing('paths', 'names below its prefix');
+}
+
+const recipientsOf = ({ encryption }: Request): readonly string[] => [...new Set(encryption?.recipients)].toSorted();
+
+/** Volumes, proxies and some stores resolve `..`, and URL parsers read a backslash as a slash. */
+const isBelow = (path: string, prefix: string | undefined): boolean =>
+  (prefix === undefined || path.startsWith(`${prefix}/`)) && !path.split(/[\\/]/).includes('..');
+
+/** For a restore with `source: Location`. Only `manifest` includes the prefix. */
+export function violationOfRestore(
+  restrictions: readonly Restriction[],
+  restore: Restore | undefined,
+): Violation | undefined {
+  if (restore?.location === undefined) return undefined;
+  const { destination, manifest, cluster, file } = restore.location;
+  const relative = [destination.prefix, cluster?.namespace, cluster?.name, file].filter((part) => part !== undefined);
+  return violationOf(restrictions, { destination, paths: [manifest ?? relative.join('/')] });
+}
+
+/**
+ * The operator has stored or found the data under the settings that this cluster had then, so the place stays allowed. The folder counts too,
+ * because `clusterName` can change until the snapshot is complete.
+ */
+export function isStoredFor(clusterName: string, { spec, status }: EtcdSnapshot): boolean {
+  const { manifest = '' } = status?.location ?? status?.incompleteLocation ?? {};
+  return spec.clusterName === clusterName && manifest.split('/').at(-2) === clusterName;
+}

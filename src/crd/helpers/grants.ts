@@ -1,0 +1,87 @@
+// The notes of a cluster about its EtcdUsers, in a ConfigMap. The rule of the cluster writes them, and the controller of EtcdUsers reads them. Pure.
+import type { ConfigMap } from '../../kube/objects.ts';
+import { jsonIn } from '../../values/json.ts';
+import { isRecord } from '../../values/same.ts';
+import type { Login } from '../schema/etcduser.ts';
+
+export const grantsName = (cluster: string): string => `${cluster}-grants`;
+
+/** The key of the ConfigMap, with `Grants` as JSON. */
+export const grantsKey = 'grants';
+
+export interface Grants {
+  /** The etcd cluster that has these users. After a restore it is another one, and `given` says nothing about it. */
+  readonly clusterID: string;
+  readonly grants: readonly Grant[];
+}
+
+/** Noted before etcd has anything of it, and until etcd has nothing of it. */
+export interface Grant {
+  /** Of the EtcdUser. */
+  readonly uid: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** `Access.user`. */
+  readonly user: string;
+  readonly login: Login;
+  /** etcd or the spec of the cluster has another user with this name. The EtcdUser has got nothing. */
+  readonly taken?: string;
+  /** Noted afterwards: etcd has the user with its permissions, and authentication is on. */
+  readonly given?: Given;
+  /** What was given before a restore, or before authentication was turned off. The rule sets the same passwords again. */
+  readonly earlier?: Given;
+}
+
+export interface Given {
+  /** Of the EtcdUser. */
+  readonly generation: number;
+  /** `status.replacements` of the EtcdUser, as far as the rule has followed it. */
+  readonly replacements: number;
+  /** For the login `Password`. */
+  readonly password?: Turn;
+  /** The other user of etcd, whose password still works. */
+  readonly former?: Turn;
+  /** Since when the status of the EtcdUser has the newer user; milliseconds since the epoch. */
+  readonly shownAt?: number;
+}
+
+/** How long `former` works after the Secret has got the newer user. */
+export const overlapMs = 3_600_000;
+
+export interface Turn {
+  readonly username: string;
+  /** Twice the number of replacements, and one more for the second user. */
+  readonly turn: number;
+  /** The UID of the Secret with the seed. */
+  readonly seed: string;
+}
+
+/** The Secret from which all passwords of EtcdUsers follow. So etcd has a password before the application sees it, and again after a restore. */
+export const seedName = (cluster: string): string => `${cluster}-password-seed`;
+export const seedKey = 'seed';
+
+/** Damaged notes are about no etcd cluster. */
+export function readGrants({ data }: ConfigMap): Grants {
+  const notes = jsonIn(data?.[grantsKey]);
+  return areGrants(notes) ? { clusterID: notes.clusterID, grants: notes.grants } : { clusterID: '', grants: [] };
+}
+
+type Fields = Record<string, unknown>;
+
+const hasAll = (value: unknown, type: 'string' | 'number', ...fields: readonly string[]): value is Fields =>
+  isRecord(value) && fields.every((field) => typeof value[field] === type);
+
+const areGrants = (value: unknown): value is Grants =>
+  hasAll(value, 'string', 'clusterID') && Array.isArray(value['grants']) && value['grants'].every(isGrant);
+
+const isGrant = (value: unknown): value is Grant =>
+  hasAll(value, 'string', 'uid', 'namespace', 'name', 'user') &&
+  (value['login'] === 'Certificate' || value['login'] === 'Password') &&
+  [value['given'], value['earlier']].every((given) => given === undefined || isGiven(given));
+
+const isGiven = (value: unknown): boolean =>
+  hasAll(value, 'number', 'generation', 'replacements') &&
+  ['undefined', 'number'].includes(typeof value['shownAt']) &&
+  [value['password'], value['former']].every(
+    (turn) => turn === undefined || (hasAll(turn, 'string', 'username', 'seed') && hasAll(turn, 'number', 'turn')),
+  );

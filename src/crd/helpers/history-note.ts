@@ -1,0 +1,41 @@
+// What the controller of histories knows about a cluster, as it publishes that in a ConfigMap. The controller of clusters copies it into the
+// status, so the status has one writer. Pure.
+import type { ConfigMap } from '../../kube/objects.ts';
+import { jsonIn } from '../../values/json.ts';
+import { isRecord } from '../../values/same.ts';
+import type { Verdict } from '../conditions.ts';
+import type { BackupStatus } from '../schema/history.ts';
+
+export interface HistoryNote {
+  /** When it was written; milliseconds since the epoch. */
+  readonly at: number;
+  readonly backup: BackupStatus;
+  /** The share of the history in the condition BackedUp. */
+  readonly verdict: Verdict;
+  /** The store says that another cluster has taken over. In the form of the annotation `replaced-by`. */
+  readonly replacedBy?: string;
+  /** A recorder Pod exists, possibly terminating, that this operator would not create. Absent in the notes of earlier releases. */
+  readonly hasOutdatedRecorder?: boolean;
+}
+
+export const historyNoteName = (cluster: string): string => `${cluster}-history`;
+
+export const historyNoteKey = 'history.json';
+
+/** The controller writes the note this often, also if nothing has changed. So an old note tells that the controller cannot work. */
+export const historyNoteMs = 60_000;
+
+/** Undefined if somebody has damaged the note. The controller then writes it again. */
+export function historyNoteIn(configMap: ConfigMap | undefined): HistoryNote | undefined {
+  const note = jsonIn(configMap?.data?.[historyNoteKey]);
+  return isNote(note) ? note : undefined;
+}
+
+const isNote = (value: unknown): value is HistoryNote =>
+  isRecord(value) && typeof value['at'] === 'number' && isBackup(value['backup']) && isVerdict(value['verdict']);
+
+const isBackup = (value: unknown): boolean =>
+  isRecord(value) && [value['interruptions'] ?? [], value['lateSpans'] ?? []].every((each) => Array.isArray(each));
+
+const isVerdict = (value: unknown): boolean =>
+  isRecord(value) && ['status', 'reason', 'message'].every((field) => typeof value[field] === 'string');

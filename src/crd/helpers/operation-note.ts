@@ -1,0 +1,60 @@
+// Which EtcdOperation a note in the status of a cluster is about. Pure.
+// Danger avoided: an operation is deleted and applied again with another spec, and the new one gets the work or the result of the old one.
+import { same } from '../../values/same.ts';
+import { isMadeSince, milliseconds } from '../../values/time.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+import type { EtcdOperation } from '../schema/etcdoperation.ts';
+import type { Restore } from '../schema/restore.ts';
+import type { RecoveryStatus, RestoreStatus } from '../schema/status.ts';
+import type { SwitchStatus } from '../schema/switch.ts';
+
+/** Times are in milliseconds since the epoch. */
+export interface OperationIdentity {
+  /** Name of the EtcdOperation. */
+  readonly operation: string;
+  /** Absent only in the dump of an older operator. */
+  readonly uid?: string | undefined;
+  /** By the clock of the API server. */
+  readonly createdAt: number;
+  /** When the controller of operations accepted the task, by the clock of the operator. */
+  readonly acceptedAt?: number;
+}
+
+export const identityOf = ({ metadata, status }: EtcdOperation): OperationIdentity => ({
+  operation: metadata?.name ?? '',
+  uid: metadata?.uid,
+  createdAt: milliseconds(metadata?.creationTimestamp ?? ''),
+  ...(status?.startTime === undefined ? {} : { acceptedAt: milliseconds(status.startTime) }),
+});
+
+/** Empty if the spec of the cluster has asked. An older operator has written only the name. */
+export interface OperationNote {
+  readonly operation?: string;
+  readonly operationUID?: string;
+}
+
+export const noteFor = (asking: OperationIdentity | undefined): OperationNote =>
+  withoutUndefined<OperationNote>({ operation: asking?.operation, operationUID: asking?.uid });
+
+/** `fits`: what else must be so for a note without a UID. */
+const isNoteOf = (note: OperationNote, { operation, uid }: OperationIdentity, fits: boolean): boolean =>
+  note.operationUID === undefined ? note.operation === operation && fits : note.operationUID === uid;
+
+/** `claimCreatedAt`: of the PVC that gets the data. Before that PVC exists, two operations with the same `restore` ask for the same work. */
+export function isOwnRestore(
+  note: RestoreStatus,
+  asking: OperationIdentity & { readonly restore: Restore | undefined },
+  claimCreatedAt = Infinity,
+): boolean {
+  const fits = same(note.bootstrap.restore, asking.restore) && !isMadeSince(asking.createdAt, claimCreatedAt);
+  return isNoteOf(note, asking, fits);
+}
+
+/** The time of the note is by the clock of the operator, which can be behind that of the API server. So the earlier of both times counts. */
+export function isOwnRecovery(note: RecoveryStatus, asking: OperationIdentity): boolean {
+  const existedAt = Math.min(asking.createdAt, asking.acceptedAt ?? Infinity);
+  return isNoteOf(note, asking, !isMadeSince(existedAt, milliseconds(note.time)));
+}
+
+export const isOwnSwitch = (note: SwitchStatus, asking: OperationIdentity): boolean =>
+  isNoteOf(note, asking, milliseconds(note.askedTime) === asking.createdAt);

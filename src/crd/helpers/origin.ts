@@ -1,0 +1,138 @@
+// Backup tools bring objects back with their labels and annotations, but with another UID and without their status. Such an object looks new,
+// and its work would be done a second time. This file tells the two apart. Pure.
+// Why by these signs: docs/decisions/0024-objects-that-come-back.md
+import type { KubeObject } from '../../kube/objects.ts';
+import { same } from '../../values/same.ts';
+import { milliseconds } from '../../values/time.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+import { jsonIn } from '../../values/json.ts';
+import type { Destination } from '../schema/destination.ts';
+import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule } from '../schema/etcdsnapshotschedule.ts';
+import { annotations, labels, snapshotFinalizer } from '../labels.ts';
+import type { Condition } from '../schema/status.ts';
+
+/** The object that the operator has worked on. */
+export interface Origin {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+  readonly location?: Place;
+}
+
+/** Without the ServiceAccount: the author of an annotation must not choose the identity of a Pod. */
+interface Place {
+  readonly destination: Destination;
+  readonly manifest: string;
+}
+
+/** The annotation that the object needs. Undefined: it has it. */
+export function missingNote({ metadata }: KubeObject, location?: Place): string | undefined {
+  const { namespace, name, uid, annotations: notes = {} } = metadata ?? {};
+  const noted = originIn({ namespace, name, uid, location });
+  return same(originIn(parsed(notes[annotations.origin])), noted) ? undefined : JSON.stringify(noted);
+}
+
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** The annotation of `kubectl apply`, reduced to what `notedOrigin` reads. Empty unless it has an exported object. */
+export function exportedOrigin(notes: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
+  const origin = originInExport(notes);
+  if (origin === undefined) return {};
+  const { location, ...metadata } = origin;
+  return { [lastApplied]: JSON.stringify({ metadata, status: { location } }) };
+}
+
+function originInExport(notes: Readonly<Record<string, string>>): Origin | undefined {
+  const { metadata, status } = parsed(notes[lastApplied]);
+  const { location, incompleteLocation } = Object(status);
+  return originIn({ ...Object(metadata), location: location ?? incompleteLocation });
+}
+
+/** By our note, or by what `kubectl apply` has kept of an exported object. */
+function notedOrigin({ metadata }: KubeObject): Origin | undefined {
+  const notes = metadata?.annotations ?? {};
+  return originIn(parsed(notes[annotations.origin])) ?? originInExport(notes);
+}
+
+/** Undefined also if somebody has used the object as a template for one with another name. */
+export function originOf(object: KubeObject): Origin | undefined {
+  const origin = notedOrigin(object);
+  const { name = '' } = object.metadata ?? {};
+  // An export has the new name, if somebody has changed it. The name in the store is still the old one.
+  const isSame = origin?.name === name && (origin.location?.manifest.includes(`/${name}_`) ?? true);
+  return isSame ? origin : undefined;
+}
+
+function originIn({ namespace = '', name, uid, location }: Readonly<Record<string, unknown>>): Origin | undefined {
+  if (typeof namespace !== 'string' || typeof name !== 'string' || typeof uid !== 'string') return undefined;
+  const { destination, manifest } = Object(location);
+  const isPlace = typeof manifest === 'string' && typeof Object(destination).type === 'string';
+  return withoutUndefined<Origin>({ namespace, name, uid, location: isPlace ? { destination, manifest } : undefined });
+}
+
+/** People can write anything into an annotation. */
+const parsed = (text: string | undefined): Readonly<Record<string, unknown>> => Object(jsonIn(text));
+
+type Reported = KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } | undefined };
+
+/** The operator writes the status before anything else. */
+export const isUnseen = ({ status }: Reported): boolean => status?.conditions === undefined;
+
+/** `hasOtherSign` counts for an object without a note, as an earlier operator has left it. */
+export function cameBack(object: Reported, hasOtherSign = false): boolean {
+  if (!isUnseen(object)) return false;
+  if (notedOrigin(object) !== undefined) return originOf(object) !== undefined;
+  return hasOtherSign || object.metadata?.labels?.['velero.io/restore-name'] !== undefined;
+}
+
+// An EtcdSnapshot that came back is sought until its data is found in the store.
+
+/** The reason of the condition Complete remembers this, because each sign can go. */
+export const soughtReason = 'CameBack';
+
+export const isNotedAsSought = ({ status }: EtcdSnapshot): boolean =>
+  status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === soughtReason) === true;
+
+/** A backup tool creates one object after another, mostly the oldest first, and nothing says which one is the last. */
+const quietMs = 60_000;
+
+/** Data that is older than its EtcdSnapshot also shows one that came back with its status. */
+export function isJustBack(snapshot: EtcdSnapshot, now: number): boolean {
+  const createdAt = milliseconds(snapshot.metadata?.creationTimestamp ?? '');
+  const isBack = isNotedAsSought(snapshot) || milliseconds(snapshot.status?.completionTime ?? '') < createdAt;
+  return isBack && now - createdAt < quietMs;
+}
+
+/** What creates EtcdSnapshots. Absent if it does not exist. */
+export interface Creators {
+  readonly cluster?: KubeObject | undefined;
+  readonly schedule?: EtcdSnapshotSchedule | undefined;
+}
+
+export function isSought(snapshot: EtcdSnapshot, { cluster, schedule }: Creators): boolean {
+  if (!isUnseen(snapshot)) return isNotedAsSought(snapshot);
+  const { finalizers = [], labels: its = {} } = snapshot.metadata ?? {};
+  const isOurs = its[labels.managedBy] === 'etcd-operator';
+  const isFromBefore = isOurs && (isOfEarlierCluster(snapshot, cluster) || isOfEarlierRun(snapshot, schedule));
+  return cameBack(snapshot, finalizers.includes(snapshotFinalizer) || isFromBefore);
+}
+
+/** The snapshot from before an upgrade names the UID of its cluster. */
+const isOfEarlierCluster = ({ metadata }: EtcdSnapshot, cluster: KubeObject | undefined): boolean =>
+  ![undefined, cluster?.metadata?.uid].includes(metadata?.labels?.[labels.clusterUID]);
+
+/** A schedule creates no run from before its own creation, or from before its last run. The name says when the run was due. */
+function isOfEarlierRun({ metadata }: EtcdSnapshot, schedule: EtcdSnapshotSchedule | undefined): boolean {
+  const { name = '', labels: its = {}, creationTimestamp } = metadata ?? {};
+  const [, of, due = ''] = /^(.+)-(\d{8}-\d{4})$/.exec(name) ?? [];
+  const created = minuteOf(creationTimestamp);
+  if (of === undefined || of !== its[labels.schedule] || due >= created) return false;
+  return schedule === undefined || laterRuns(schedule).some((minute) => due < minute && minute <= created);
+}
+
+const laterRuns = ({ metadata, status }: EtcdSnapshotSchedule): readonly string[] =>
+  [metadata?.creationTimestamp, status?.lastScheduleTime].map(minuteOf);
+
+/** RFC 3339 in UTC as 20260103-0200. */
+const minuteOf = (time = ''): string => time.replaceAll(/[-:]/g, '').replace('T', '-').slice(0, 13);

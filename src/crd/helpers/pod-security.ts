@@ -1,0 +1,45 @@
+// The security contexts of members and agents. The defaults follow the Pod Security level "restricted", with a read-only root file system. Each
+// field of the spec replaces the default of that field. Also what the status says if a Pod does not start because of its user. Pure.
+import type { V1PodSecurityContext, V1SecurityContext } from '@kubernetes/client-node';
+import type { Raw } from '../../kube/objects.ts';
+import type { EtcdClusterSpec } from '../schema/etcdcluster.ts';
+
+/** The user and group "nonroot" of common base images. */
+const nonRoot = 65532;
+
+type Spec = Pick<EtcdClusterSpec, 'pod'>;
+
+export const podSecurity = ({ pod }: Spec): Raw<V1PodSecurityContext> => ({
+  runAsNonRoot: true,
+  ...(pod?.securityProfile === 'Platform' ? {} : { runAsUser: nonRoot, runAsGroup: nonRoot, fsGroup: nonRoot }),
+  // Without this the kubelet would change every file of a large volume at each start.
+  fsGroupChangePolicy: 'OnRootMismatch',
+  seccompProfile: { type: 'RuntimeDefault' },
+  // A platform that prescribes other users, such as OpenShift, prescribes them for all Pods, also for agents.
+  ...pod?.securityContext,
+});
+
+export const containerSecurity = ({ pod }: Spec): Raw<V1SecurityContext> => ({
+  allowPrivilegeEscalation: false,
+  readOnlyRootFilesystem: true,
+  capabilities: { drop: ['ALL'] },
+  ...pod?.containerSecurityContext,
+});
+
+/** OpenShift lists each of its SecurityContextConstraints, mostly those that the Pod cannot use. The cause would be cut off. */
+export const withoutUnusable = (refusal: string): string =>
+  refusal
+    .replaceAll(/(, )?provider "[^"]+": Forbidden: not usable by user or serviceaccount/g, '')
+    .replace(/unable to validate against any (security context constraint): \[(?:, )?provider (.*)\]/s, '$1 $2');
+
+/** What to do if OpenShift refuses a Pod for its user or its group. Undefined for other refusals. */
+export const forRefusedUser = (refusal: string): string | undefined =>
+  /security context constraint: .*\b(runAsUser|fsGroup): Invalid value/s.test(refusal)
+    ? 'Set `pod.securityProfile` to Platform, and name no user or group in the security contexts of `pod`'
+    : undefined;
+
+/** The kubelet says only that the user of the image is root, or a name. Undefined for its other messages. */
+export const withoutUser = (message = ''): string | undefined =>
+  /has runAsNonRoot and image (will run as root|has non-numeric user)/.test(message)
+    ? 'the Pod gets no user: remove `pod.securityProfile`, or set `pod.securityContext.runAsUser`'
+    : undefined;

@@ -1,0 +1,25 @@
+// Which data a restore asks for, and which it has brought, in words. Pure.
+import type { EtcdClusterStatus, RecoveryStatus } from '../schema/etcdcluster.ts';
+import type { Restore } from '../schema/restore.ts';
+
+export function dataAskedBy(restore: Restore | undefined): string {
+  const { target = 'Snapshot', time = '', revision = 0, location } = restore ?? {};
+  return {
+    Snapshot: location?.file === undefined ? 'the data of the snapshot' : 'the data of the file',
+    Newest: 'the newest data of the history',
+    Time: `the data of ${time}`,
+    Revision: `the data of revision ${String(revision)}`,
+  }[target];
+}
+
+/** The status knows the moment only until the next restore. */
+export function dataRestoredBy(
+  restore: Restore | undefined,
+  { survivor, newClusterID }: RecoveryStatus,
+  status: EtcdClusterStatus | undefined,
+): string {
+  if (survivor !== undefined) return `all writes of the old members, from ${survivor}`;
+  const reached = status?.clusterID === newClusterID ? status?.bootstrap?.reached : undefined;
+  if (reached === undefined) return dataAskedBy(restore);
+  return `the data of ${reached.time ?? 'the file'} up to revision ${reached.revision}`;
+}

@@ -1,0 +1,39 @@
+// The schema of durations, and their rules. src/values/duration.ts reads them.
+import type { TUnsafe } from '@sinclair/typebox';
+import { durationMs, durationPattern } from '../../values/duration.ts';
+import { text, unlessStored } from './schema.ts';
+
+export interface Bounds {
+  /** Default: 1s. */
+  readonly least?: string;
+  /** Default: more than 100 years, which Go can still count. */
+  readonly most?: string;
+}
+
+/** CEL for the length of a duration in seconds. `duration()` knows neither days nor weeks: they count as one hour first, then the others follow. */
+export function secondsOf(field: string): string {
+  const asHours = `duration(${field}.replace('d', 'h').replace('w', 'h')).getSeconds()`;
+  const otherHours = `(${field}.contains('w') ? 167.0 : ${field}.contains('d') ? 23.0 : 0.0)`;
+  return `(double(${asHours}) + double(${field}.find('^[0-9.]+')) * ${otherHours} * 3600.0)`;
+}
+
+const seconds = (bound: string): string => (durationMs(bound) / 1000).toFixed(1);
+
+/** CEL that is false for any other text, and never fails. */
+export const isDuration = (field: string, { least = '1s', most = '999999h' }: Bounds = {}): string =>
+  `(${field}.matches('${durationPattern}') && [${secondsOf(field)}].all(s, s >= ${seconds(least)} && s <= ${seconds(most)}))`;
+
+interface DurationOptions extends Bounds {
+  readonly default?: string;
+  /** The value that turns the matter off. */
+  readonly off?: string;
+}
+
+export function duration(description: string, message: string, options: DurationOptions = {}): TUnsafe<string> {
+  const rule = `${options.off === undefined ? '' : `self == '${options.off}' || `}${isDuration('self', options)}`;
+  return text(description, {
+    ...(options.default === undefined ? {} : { default: options.default }),
+    maxLength: 16,
+    rules: [unlessStored({ rule, message })],
+  });
+}

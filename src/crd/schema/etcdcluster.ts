@@ -1,0 +1,254 @@
+// EtcdCluster: the only source of its types and its CRD. After a change, run `npm run check -- --write`. Running code imports only types.
+import { Type, type Static } from '@sinclair/typebox';
+import { minors } from '../../etcd/versions.ts';
+import type { KubeObject } from '../../kube/objects.ts';
+import { auth } from './auth.ts';
+import { backup } from './backup.ts';
+import { duration } from './duration.ts';
+import { etcd } from './etcd.ts';
+import { image } from './image.ts';
+import { maintenance } from './maintenance.ts';
+import { messages, tooOld } from './messages.ts';
+import { annotations, labels } from './metadata.ts';
+import { networkPolicy } from './network-policy.ts';
+import { longestName, patterns, sizes, versionPattern } from './patterns.ts';
+import { pod } from './pod.ts';
+import { quorumLossSpec } from './quorum-loss.ts';
+import { restore } from './restore.ts';
+import { choice, flag, integer, memoryHasUnit, object, quantities, text, unlessStored, type Rule } from './schema.ts';
+import { service } from './service.ts';
+import { besideStandby, standby, standbyChanges } from './standby.ts';
+import { status, type EtcdClusterStatus } from './status.ts';
+import { storage, storageChanges } from './storage.ts';
+import { tls } from './tls.ts';
+
+const versionRules: readonly Rule[] = [
+  unlessStored({ rule: `self.matches('${versionPattern}')`, message: messages.version }),
+  ...Object.values(minors).map(({ oldest, newest }) => {
+    const [major, minor, patch] = oldest.split('.');
+    const older = `self.matches('^v?${major}[.]${minor}[.]') && int(self.split('.')[2]) < ${patch}`;
+    return unlessStored({ rule: `!self.matches('${versionPattern}') || !(${older})`, message: tooOld(newest) });
+  }),
+];
+
+const version = text(
+  'The etcd version, X.Y.Z or vX.Y.Z from 3.4 to 3.7. An upgrade goes over each minor version, member by member. From 3.6 on, a downgrade by one minor version is possible. Default: the default of the operator when it creates the cluster. The cluster then keeps this version.',
+  { maxLength: 16, rules: versionRules },
+);
+
+const resources = object(
+  'CPU and memory of each member, as in a container. From Kubernetes 1.33 on, most changes restart no member. Default: requests of 100m CPU and 256Mi memory.',
+  {
+    requests: Type.Optional(quantities('CPU and memory that Kubernetes reserves for each member.')),
+    limits: Type.Optional(
+      quantities(
+        'CPU and memory that a member cannot exceed. etcd adapts to both limits when its container starts, also to limits that a LimitRange or an autoscaler sets. Default: none.',
+      ),
+    ),
+  },
+  { default: { requests: { cpu: '100m', memory: '256Mi' } }, rules: [memoryHasUnit] },
+);
+
+const integrity = object(
+  'What happens if the data of members differs. The operator compares the hash of all data that etcd keeps of each compaction (from 3.5 on).',
+  {
+    checkAtBoot: flag(
+      'A member that starts compares its data with the other members first. If the data differs, the member does not start. A change restarts the members, one at a time. Default: true.',
+      { default: true },
+    ),
+    onCorruption: choice(
+      'What the operator does with a member that has other data than more than half of all voters. Clients cannot use it in any case. Replace: a new member takes over, and the old PVC stays. Report: the operator waits for you. Default: Replace.',
+      ['Replace', 'Report'],
+      { default: 'Replace' },
+    ),
+    checkInterval: Type.Optional(
+      duration(
+        'How often the leader compares the data of all members, such as 1h or 1d. At least 1m, or 0s for never. If the data differs, etcd accepts no more writes (alarm CORRUPT) until the operator knows whose data is right. Members read all their data for this, and writes wait. A change restarts the members, one at a time. Default: 0s, and 1h for etcd 3.4, which keeps no hashes.',
+        messages.checkInterval,
+        // Each check reads all data.
+        { least: '1m', off: '0s' },
+      ),
+    ),
+  },
+  { default: { checkAtBoot: true, onCorruption: 'Replace' } },
+);
+
+const inheritedMetadata = object(
+  'Labels and annotations of all objects that the operator creates for this cluster, except PVCs. storage.claimLabels and storage.claimAnnotations are for PVCs. A change restarts no member.',
+  {
+    labels: Type.Optional(
+      labels('More labels of all objects. pod.labels and service.labels override them.', {
+        reserved: messages.inheritedLabels,
+        form: messages.inheritedLabelForm,
+      }),
+    ),
+    annotations: Type.Optional(
+      annotations('More annotations of all objects. pod.annotations and service.annotations override them.', {
+        reserved: messages.inheritedAnnotations,
+        form: messages.inheritedAnnotationForm,
+      }),
+    ),
+  },
+);
+
+const [quota, volume] = ['string(self.etcd.backendQuota)', 'string(self.storage.size)'];
+
+const specRules: readonly Rule[] = [
+  {
+    rule: "self.size != 0 || self.storage.medium != 'Memory'",
+    message: messages.memoryHibernates,
+    fieldPath: '.size',
+  },
+  {
+    rule: "self.size != 0 || self.storage.medium == 'Memory' || oldSelf.storage.medium != 'Memory'",
+    message: messages.memoryHibernates,
+    fieldPath: '.size',
+  },
+  {
+    rule: `!has(self.etcd.backendQuota) || (isQuantity(${quota}) && quantity(${quota}).compareTo(quantity('16Mi')) >= 0 && (!isQuantity(${volume}) || quantity(${quota}).isLessThan(quantity(${volume}))))`,
+    message: messages.backendQuota,
+    fieldPath: '.etcd.backendQuota',
+  },
+  {
+    rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || self.storage.medium != 'Memory'",
+    message: messages.restoreMemory,
+  },
+  {
+    rule: "!has(self.bootstrap) || !has(self.bootstrap.restore) || !has(self.bootstrap.retainedClaims) || self.bootstrap.retainedClaims != 'Adopt'",
+    message: messages.restoreAdopt,
+  },
+  {
+    rule: "!has(self.auth) || !self.auth.enabled || (has(self.tls) && self.tls.client.mode != 'Disabled')",
+    message: messages.authTLS,
+    fieldPath: '.auth.enabled',
+  },
+  ...besideStandby,
+];
+
+const spec = object(
+  'The cluster that you want.',
+  {
+    size: integer(
+      'Number of voting members: 0, 1, 3, 5, 7 or 9. 3 members tolerate the loss of 1, and 5 the loss of 2. 0 hibernates the cluster: the operator deletes the Pods and keeps the PVCs. Any other number wakes the cluster. Default: 3.',
+      { default: 3, rules: [unlessStored({ rule: `self in [${sizes.join(', ')}]`, message: messages.size })] },
+    ),
+    version: Type.Optional(version),
+    image,
+    resources,
+    storage,
+    inheritedMetadata: Type.Optional(inheritedMetadata),
+    pod: Type.Optional(pod),
+    etcd,
+    integrity,
+    recovery: object(
+      'When the operator replaces a member that is down, and what it does after a loss of quorum.',
+      {
+        replaceAfter: duration(
+          'How long a member must be down before a new member replaces it, such as 90s or 1h. At least 10s, or Never. After a crash of the operator, the time begins again. Default: 5m.',
+          messages.replaceAfter,
+          // The restart of a container can take 10s.
+          { default: '5m', least: '10s', off: 'Never' },
+        ),
+        quorumLoss: Type.Optional(quorumLossSpec),
+      },
+      { default: { replaceAfter: '5m' } },
+    ),
+    rollout: object(
+      'How a change of the spec reaches the members.',
+      {
+        paused: flag('Stops a change of the spec between two members. Repairs continue. Default: false.', {
+          default: false,
+        }),
+        onlyMember: choice(
+          'How a change reaches the member of a cluster of size 1. Replace: a new member takes over, without an outage. This needs room for a second Pod. Restart: the member restarts, and clients wait for some seconds. Default: Replace.',
+          ['Replace', 'Restart'],
+          { default: 'Replace' },
+        ),
+        snapshotBefore: choice(
+          'Take a snapshot before the version changes, and wait for it. IfDestination: if backup.destination is set. Default: IfDestination.',
+          ['Always', 'IfDestination', 'Never'],
+          { default: 'IfDestination' },
+        ),
+      },
+      { default: { paused: false, onlyMember: 'Replace', snapshotBefore: 'IfDestination' } },
+    ),
+    tls: Type.Optional(tls),
+    auth: Type.Optional(auth),
+    maintenance: Type.Optional(maintenance),
+    backup: Type.Optional(backup),
+    bootstrap: Type.Optional(
+      object('How the operator creates the cluster.', {
+        retainedClaims: Type.Optional(
+          choice(
+            'What to do with the PVCs of an earlier cluster with the same name. Adopt: continue with their members and data. Ignore: start an empty cluster beside them. Default: the operator waits for your choice.',
+            ['Adopt', 'Ignore'],
+          ),
+        ),
+        restore: Type.Optional(restore),
+      }),
+    ),
+    standby: Type.Optional(standby),
+    disruptionBudget: choice(
+      'Managed: a PodDisruptionBudget protects the quorum during drains. A single voter has no budget. None: there is no budget. Default: Managed.',
+      ['Managed', 'None'],
+      { default: 'Managed' },
+    ),
+    service,
+    networkPolicy: Type.Optional(networkPolicy),
+    deletionProtection: flag(
+      'Kubernetes refuses to delete this cluster. This needs the admission policy of the operator. The deletion of the namespace still deletes the cluster. Default: false.',
+      { default: false },
+    ),
+    paused: flag(
+      'The operator changes and repairs nothing, and still updates the status. The annotation etcdoperator.dev/paused does the same. Default: false.',
+      { default: false },
+    ),
+  },
+  { rules: specRules },
+);
+
+const rootRules: readonly Rule[] = [
+  {
+    rule: `size(self.metadata.name) <= ${longestName} && self.metadata.name.matches('${patterns.clusterName}')`,
+    message: messages.name,
+  },
+  ...storageChanges,
+  ...standbyChanges,
+  {
+    rule: '!has(oldSelf.status) || !has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)',
+    message: messages.restoreKept,
+  },
+];
+
+/** The schema of the whole object, without apiVersion, kind and metadata. */
+export const etcdCluster = object(
+  'An etcd cluster. Each member has its own volume.',
+  { spec, status: Type.Optional(status) },
+  { rules: rootRules },
+);
+
+/** With the defaults, as the API server returns it. */
+export type EtcdClusterSpec = Static<typeof spec>;
+
+export interface EtcdCluster extends KubeObject {
+  spec: EtcdClusterSpec;
+  status?: EtcdClusterStatus | undefined;
+}
+
+export type { Phase, StandbyPhase } from './phases.ts';
+export type { Standby, StandbyStatus } from './standby.ts';
+export type {
+  BootstrapStatus,
+  Condition,
+  ConditionStatus,
+  EtcdClusterStatus,
+  MemberRole,
+  MemberStatus,
+  PastPlan,
+  PlanKind,
+  PlanStatus,
+  QuorumLossStatus,
+  RecoveryStatus,
+  RestoreStatus,
+  StepStatus,
+} from './status.ts';

@@ -1,0 +1,187 @@
+// EtcdOperation: a task for a cluster that runs once. The only source of its types and its CRD.
+import { Type, type Static } from '@sinclair/typebox';
+import type { KubeObject } from '../../kube/objects.ts';
+import { check, checkStatus } from './check.ts';
+import { duration } from './duration.ts';
+import { keysStatus, listChanges, restoreKeys } from './keys.ts';
+import { messages } from './messages.ts';
+import { longestName, longestOperation, patterns } from './patterns.ts';
+import { restoreInPlace } from './restore.ts';
+import { choice, flag, list, object, text, time, unlessStored, word, type Rule } from './schema.ts';
+import { condition, observedGeneration } from './status.ts';
+
+/** Each type has a line in `operationTypes` of controllers/operation/plan.ts. */
+const types = [
+  'CheckIntegrity',
+  'CheckPerformance',
+  'Defragment',
+  'ListChanges',
+  'MoveLeader',
+  'RecoverQuorum',
+  'ReplaceMember',
+  'Restart',
+  'Restore',
+  'RestoreKeys',
+  'RotateCertificates',
+  'Switch',
+] as const;
+export type OperationType = (typeof types)[number];
+
+/** Refused: the operator has changed nothing, and never begins again. Of those that have begun, only a Switch fails: it is taken back first. */
+export type OperationResult = 'Succeeded' | 'Refused' | 'Failed';
+
+/** These types name the etcd cluster that they are for, so they never run for another one. */
+const needClusterID: readonly OperationType[] = ['RecoverQuorum', 'ReplaceMember', 'Restore', 'RestoreKeys', 'Switch'];
+const needMember: readonly OperationType[] = ['MoveLeader', 'ReplaceMember'];
+const takeMember: readonly OperationType[] = [...needMember, 'Defragment'];
+
+const isOneOf = (some: readonly OperationType[]): string => `self.type in ['${some.join("', '")}']`;
+
+/** For fields that can be absent. */
+const isKept = (field: string): string =>
+  `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`;
+
+const specRules: readonly Rule[] = [
+  {
+    rule: 'self.clusterName == oldSelf.clusterName && self.type == oldSelf.type && self.ignoreWindow == oldSelf.ignoreWindow',
+    message: messages.operationKept,
+  },
+  unlessStored({ rule: `(${isOneOf(needClusterID)}) == has(self.clusterID)`, message: messages.operationClusterID }),
+  {
+    rule: `has(self.member) ? ${isOneOf(takeMember)} : !(${isOneOf(needMember)})`,
+    message: messages.operationMember,
+  },
+  { rule: "!has(self.compact) || self.type == 'Defragment'", message: messages.operationCompact },
+  { rule: "(self.type == 'Restore') == has(self.restore)", message: messages.operationRestore },
+  unlessStored({
+    rule: "(self.type == 'RestoreKeys') == has(self.restoreKeys) && (self.type == 'ListChanges') == has(self.listChanges)",
+    message: messages.operationKeys,
+  }),
+  ...['restoreKeys', 'listChanges'].map((field) => ({
+    rule: `!has(self.${field}) || (has(oldSelf.${field}) && self.${field} == oldSelf.${field})`,
+    message: messages.operationTaskKept,
+  })),
+  {
+    rule: ['clusterID', 'member', 'compact', 'restore', 'survivor', 'givenUp'].map(isKept).join(' && '),
+    message: messages.operationTaskKept,
+  },
+  {
+    rule: "self.type == 'RecoverQuorum' || (!has(self.survivor) && !has(self.givenUp))",
+    message: messages.operationRecovery,
+  },
+  { rule: "!has(self.check) || self.type == 'CheckPerformance'", message: messages.operationCheck },
+  {
+    rule: '!has(self.check) || (has(oldSelf.check) && self.check == oldSelf.check)',
+    message: messages.operationTaskKept,
+  },
+  { rule: '!has(oldSelf.check) || has(self.check)', message: messages.operationTaskKept },
+];
+
+const spec = object(
+  'The task and its cluster. Only ttlAfterFinished can change later.',
+  {
+    clusterName: text('Name of an EtcdCluster in the same namespace.', {
+      maxLength: longestName,
+      rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.operationCluster }],
+    }),
+    type: choice(
+      'CheckIntegrity: the operator compares the data of all members now. CheckPerformance: a Pod writes to the cluster for some time, and measures. Afterwards the operator deletes what the Pod has written. Defragment: members give unused space of their databases back to the disk, one at a time, the leader last. ListChanges: the status gets the newest changes of one key in the history. MoveLeader: another member becomes the leader. RecoverQuorum: after a loss of quorum, the cluster continues with the data that is left. The old PVCs stay. ReplaceMember: a new member replaces the one that you name. Restart: the operator restarts the voters one at a time, the leader last. New members replace a single voter, and members with storage in memory. Restore: the data of a snapshot replaces the data of the cluster. The old PVCs stay. RestoreKeys: keys of an earlier moment come back into the running cluster. Other keys stay. RotateCertificates: the cluster gets new CAs, and certificates of them. This needs two rolling restarts, in maintenance windows. Switch: a cluster with spec.standby stops the writes of its source, copies the last ones, compares the data, and takes over.',
+      types,
+    ),
+    ignoreWindow: flag(
+      'For Restart and Defragment: start now, and do not wait for a maintenance window. Warning: this also applies every waiting change of the EtcdCluster, including another version. For CheckPerformance: faults happen also outside of the windows. Default: false.',
+      { default: false },
+    ),
+    member: Type.Optional(
+      text(
+        'A member, as in status.members of the EtcdCluster. MoveLeader: the next leader. ReplaceMember: the member that leaves. Defragment: the only member to defragment. Default for Defragment: all.',
+        {
+          minLength: 1,
+          maxLength: 63,
+        },
+      ),
+    ),
+    compact: Type.Optional(
+      flag(
+        'For the type Defragment: first delete the old values of all keys, also if etcd.autoCompaction keeps them longer. Clients that read or watch from an old revision must list again.',
+      ),
+    ),
+    clusterID: Type.Optional(
+      text(
+        'For the types RecoverQuorum, ReplaceMember, Restore, RestoreKeys and Switch: the cluster ID, as in status.clusterID of the EtcdCluster. With another ID, the operator refuses the task. So the task never runs for another etcd cluster, and never twice.',
+        { minLength: 1, maxLength: 32 },
+      ),
+    ),
+    restore: Type.Optional(restoreInPlace),
+    restoreKeys: Type.Optional(restoreKeys),
+    listChanges: Type.Optional(listChanges),
+    check: Type.Optional(check),
+    survivor: Type.Optional(
+      text(
+        'For the type RecoverQuorum: the member whose data the cluster continues with. If no member has data: the PVC in status.quorumLoss.oldPVC of the EtcdCluster. Default: the member that has most.',
+        { minLength: 1, maxLength: 63 },
+      ),
+    ),
+    givenUp: Type.Optional(
+      list(
+        'For the type RecoverQuorum: members that can come back, and whose data you give up. Warning: if such a member still runs, clients that reach it can write there, and these writes are lost.',
+        text('Name of a member.', { maxLength: 63 }),
+        9,
+      ),
+    ),
+    ttlAfterFinished: Type.Optional(
+      duration(
+        'The operator deletes the EtcdOperation this long after its end, such as 1h or 7d. Do not set this with GitOps: GitOps tools create deleted objects again, and the task runs again. Default: never.',
+        messages.operationTtl,
+      ),
+    ),
+  },
+  { rules: specRules },
+);
+
+const status = object(
+  'The progress. Only the operator writes it.',
+  {
+    observedGeneration,
+    startTime: Type.Optional(time('When the operator started the task.')),
+    completionTime: Type.Optional(
+      time('When the task ended. The task never runs again after this time. Written once.'),
+    ),
+    result: Type.Optional(
+      word<OperationResult>(
+        'Succeeded or Refused. A CheckPerformance with the verdict Unclear or WritesLost has Failed. Absent until the task has ended.',
+      ),
+    ),
+    message: Type.Optional(text('The progress, and what the task waits for.', { maxLength: 4096 })),
+    ...keysStatus,
+    check: Type.Optional(checkStatus),
+    conditions: Type.Optional(
+      list('Ready, Reconciling, Stalled, Complete. ForeignEndpoint only as a warning.', condition, 16, ['type']),
+    ),
+  },
+  {
+    default: { observedGeneration: -1 },
+    rules: [
+      {
+        rule: '!has(oldSelf.completionTime) || (has(self.completionTime) && self.completionTime == oldSelf.completionTime)',
+        message: messages.completionKept,
+      },
+    ],
+  },
+);
+
+export const etcdOperation = object(
+  'A task for an etcd cluster that runs once.',
+  { spec, status: Type.Optional(status) },
+  {
+    rules: [{ rule: `size(self.metadata.name) <= ${longestOperation}`, message: messages.operationName }],
+  },
+);
+
+export type EtcdOperationSpec = Static<typeof spec>;
+export type EtcdOperationStatus = Static<typeof status>;
+
+export interface EtcdOperation extends KubeObject {
+  spec: EtcdOperationSpec;
+  status?: EtcdOperationStatus | undefined;
+}

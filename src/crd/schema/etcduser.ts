@@ -1,0 +1,111 @@
+// EtcdUser: a user of etcd for one application, and the Secret with its login. The only source of its types and its CRD.
+import { Type, type Static } from '@sinclair/typebox';
+import type { KubeObject } from '../../kube/objects.ts';
+import { permission } from './auth.ts';
+import { messages } from './messages.ts';
+import { longestName, patterns } from './patterns.ts';
+import { choice, integer, list, object, text, time, word } from './schema.ts';
+import { condition, observedGeneration } from './status.ts';
+
+export type Login = 'Certificate' | 'Password';
+
+const cluster = object('The EtcdCluster.', {
+  name: text('Name of the EtcdCluster.', {
+    maxLength: longestName,
+    rules: [{ rule: `self.matches('${patterns.clusterName}')`, message: messages.userCluster }],
+  }),
+  namespace: Type.Optional(
+    text('Its namespace. The cluster must delegate keys to this namespace. Default: that of the EtcdUser.', {
+      maxLength: 63,
+      rules: [{ rule: `self.matches('^${patterns.namespace}$')`, message: messages.userNamespace }],
+    }),
+  ),
+});
+
+const spec = object('Which cluster, which keys, and how the application logs in.', {
+  cluster,
+  name: Type.Optional(
+    text(
+      'Name of the user in etcd. Only in the namespace of the cluster: elsewhere it is NAMESPACE_NAME_ and five characters of the UID. Default: the name of the EtcdUser.',
+      { minLength: 1, rules: [{ rule: "!(self in ['root', '_operator'])", message: messages.reservedUser }] },
+    ),
+  ),
+  permissions: Type.Optional(
+    list(
+      'What the user is allowed to do. Required in the namespace of the cluster. Default elsewhere: ReadWrite for all keys that are delegated.',
+      permission(messages.userPermission),
+      64,
+    ),
+  ),
+  login: Type.Optional(
+    choice<Login>(
+      'Certificate or Password. It cannot change once status.login has it. Default: Certificate if the cluster has tls.client.requireCertificate, otherwise Password.',
+      ['Certificate', 'Password'],
+    ),
+  ),
+  secretName: Type.Optional(
+    text(
+      'Name of the Secret that the operator creates. It never writes a Secret of others. Default: the name of the EtcdUser and -etcd.',
+      { rules: [{ rule: `self.matches('${patterns.secretName}')`, message: messages.userSecret }] },
+    ),
+  ),
+});
+
+const secret = object('What the operator has last seen in the Secret.', {
+  uid: Type.Optional(text('UID of the Secret. Absent while a deleted Secret is replaced.')),
+  replacements: integer('The Secret has the newest login when this equals status.replacements.'),
+  authorities: text('A hash of ca.crt.', { maxLength: 32 }),
+  issuer: Type.Optional(text('The CA that has issued tls.crt.', { maxLength: 4096 })),
+  caChangeTime: Type.Optional(time('When ca.crt or the issuer last changed.')),
+});
+
+const status = object(
+  'Whether the application can log in. Only the operator writes it.',
+  {
+    observedGeneration,
+    binding: Type.Optional(
+      object('The Secret with all that the application needs, as servicebinding.io names it.', {
+        name: text('Name of the Secret.'),
+      }),
+    ),
+    login: Type.Optional(word<Login>('Certificate or Password.')),
+    username: Type.Optional(text('Name of the user in etcd, as the Secret has it.', { maxLength: 256 })),
+    replacements: Type.Optional(integer('How often a new login was asked for.')),
+    replacementRequest: Type.Optional(
+      text('A hash of the annotation etcdoperator.dev/replace-login, as the operator last saw it.', { maxLength: 32 }),
+    ),
+    formerLoginEndTime: Type.Optional(
+      time('Until when a login that was replaced works. A password works longer while the cluster is paused.'),
+    ),
+    secret: Type.Optional(secret),
+    certificateExpiryTime: Type.Optional(
+      time('When the certificate in the Secret ends. The operator renews it before.'),
+    ),
+    conditions: Type.Optional(list('Ready, Reconciling, Stalled.', condition, 16, ['type'])),
+  },
+  { default: { observedGeneration: -1 } },
+);
+
+export const etcdUser = object(
+  'A user of an etcd cluster, for one application.',
+  { spec, status: Type.Optional(status) },
+  {
+    rules: [
+      { rule: 'size(self.metadata.name) <= 63', message: messages.userObjectName },
+      {
+        rule: '!has(oldSelf.status) || !has(oldSelf.status.login) || !has(self.spec.login) || self.spec.login == oldSelf.status.login || (has(oldSelf.spec.login) && self.spec.login == oldSelf.spec.login)',
+        message: messages.loginKept,
+        fieldPath: '.spec.login',
+      },
+    ],
+  },
+);
+
+/** With the defaults, as the API server returns it. */
+export type EtcdUserSpec = Static<typeof spec>;
+export type EtcdUserStatus = Static<typeof status>;
+
+export interface EtcdUser extends KubeObject {
+  spec: EtcdUserSpec;
+  status?: EtcdUserStatus | undefined;
+}

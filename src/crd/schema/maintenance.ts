@@ -1,0 +1,70 @@
+// The schema of `spec.maintenance`: when changes can reach the members, and when databases are defragmented. src/crd/helpers/windows.ts reads the windows.
+import { Type } from '@sinclair/typebox';
+import { cronSchedule, isCron, isZone, timeZone } from './cron.ts';
+import { isDuration } from './duration.ts';
+import { messages } from './messages.ts';
+import { choice, list, object, quantity, text, unlessStored, type Rule } from './schema.ts';
+
+const window = object('A time in which changes can reach the members.', {
+  schedule: cronSchedule('When the window opens'),
+  timeZone: Type.Optional(timeZone()),
+  duration: text('How long the window stays open, such as 90m, 4h or 2d. At least 1m.', { maxLength: 16 }),
+});
+
+const mostWindows = 16;
+
+/**
+ * Only the list has a stored value, so it has the rules. A stored value also passes while others in the list change.
+ * Kubernetes cannot estimate the cost of a loop over the stored list, so the loop is over its places.
+ */
+function ofEachWindow(field: string, isRight: (value: string) => string, message: string): Rule {
+  const places = `[${Array.from({ length: mostWindows }, (_, i) => i).join(', ')}]`;
+  const old = `oldSelf.value()[i].${field}`;
+  const isStored = `oldSelf.hasValue() && ${places}.exists(i, i < size(oldSelf.value()) && has(${old}) && ${old} == w.${field})`;
+  return unlessStored({
+    rule: `self.all(w, !has(w.${field}) || (${isStored}) || (${isRight(`w.${field}`)}))`,
+    message,
+  });
+}
+
+const windowRules: readonly Rule[] = [
+  ofEachWindow('schedule', isCron, messages.windowSchedule),
+  ofEachWindow('timeZone', isZone, messages.windowTimeZone),
+  ofEachWindow('duration', (value) => isDuration(value, { least: '1m' }), messages.windowDuration),
+];
+
+const defragment = object('When the operator gives unused space of databases back to the disk.', {
+  policy: Type.Optional(
+    choice(
+      'Automatic: when it pays, while a maintenance window is open, and at once when a database is full. Never: only when an EtcdOperation asks for it. Default: Automatic.',
+      ['Automatic', 'Never'],
+    ),
+  ),
+  minReclaim: Type.Optional(
+    quantity(
+      'The operator defragments a database only if at least so much space comes back. At least 1Mi. Default: a tenth of the quota, and at least 100Mi.',
+      {
+        maxLength: 32,
+        rules: [
+          {
+            rule: "isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0",
+            message: messages.minReclaim,
+          },
+        ],
+      },
+    ),
+  ),
+});
+
+export const maintenance = object('When the operator can restart members for a change.', {
+  windows: Type.Optional(
+    list(
+      'The operator restarts members for a change only while a window is open, and checks this before each member. Repairs, new members and a cold start never wait. Default: always.',
+      window,
+      mostWindows,
+      [],
+      { rules: windowRules },
+    ),
+  ),
+  defragment: Type.Optional(defragment),
+});

@@ -1,0 +1,83 @@
+// The forms of names and values, as regular expressions with the same meaning in CEL (RE2) and in JavaScript.
+import { minors } from '../../etcd/versions.ts';
+
+const byte = '(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])';
+const ipv4 = `${byte}([.]${byte}){3}`;
+
+/** Some of these are no addresses: `isServerName` refuses them. */
+const ipv6 = '[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){2,8}';
+
+/** The last part has a letter. Otherwise the name is a wrong address. */
+const dnsName = '([a-z0-9]([-a-z0-9]*[a-z0-9])?[.])*([0-9][-0-9]*)?[a-z]([-a-z0-9]*[a-z0-9])?';
+
+export const patterns = {
+  clusterName: '^[a-z]([-a-z0-9]*[a-z0-9])?$',
+  /** The name of a label or annotation, with or without prefix. */
+  qualifiedName: '^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$',
+  labelValue: '^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$',
+  /** A quantity of Kubernetes that is not negative. */
+  amount: '^[+]?([0-9]+([.][0-9]*)?|[.][0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$',
+  repository: '^[a-z0-9][a-zA-Z0-9._:/-]*$',
+  /** The tag at the end of an image name. */
+  tag: ':[^/]*$',
+  digest: '^sha256:[0-9a-f]{64}$',
+  /** A flag of etcd. Only one form is allowed, so that no flag appears twice. */
+  flag: '^[a-z0-9]([a-z0-9-]*[a-z0-9])?$',
+  /** For heartbeats and elections. */
+  interval: '^[0-9]{1,6}(ms|([.][0-9]{1,3})?s)$',
+  /** A DNS name, with or without a wildcard in front, or an IP address. */
+  serverName: `^(([*][.])?${dnsName}|${ipv4}|${ipv6})$`,
+  /** The name of a Secret, or its end. */
+  /** Part of a regular expression. */
+  namespace: '[a-z0-9]([-a-z0-9]*[a-z0-9])?',
+  secretName: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$',
+  /** Scheme, host and port. */
+  clientURL: '^https?://([-_.a-zA-Z0-9]+|[[][0-9a-fA-F:.]+])(:[0-9]{1,5})?/?$',
+  /** A public key of age. */
+  recipient: '^age1[0-9a-z]+$',
+  cidr: `^(${ipv4}/([0-9]|[12][0-9]|3[0-2])|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*/([0-9]{1,2}|1[01][0-9]|12[0-8]))$`,
+} as const;
+
+const minor = Object.keys(minors)
+  .map((minor) => minor.replace('.', '[.]'))
+  .join('|');
+
+/** X.Y.Z with a minor that the operator runs. Tags and releases of etcd have a v in front. */
+export const versionPattern = `^v?(${minor})[.](0|[1-9][0-9]{0,4})$`;
+export const longestName = 50;
+export const longestOperation = 63;
+/** The EtcdSnapshots of a schedule have its name, a date and a time. */
+export const longestSchedule = 42;
+export const sizes = [0, 1, 3, 5, 7, 9] as const;
+
+/** A DNS subdomain, as Kubernetes demands for the names of most kinds. kubectl reads no such name as an option. */
+export const isObjectName = (name: string): boolean => name.length <= 253 && new RegExp(patterns.secretName).test(name);
+export const isSecretName = isObjectName;
+export const isSecretKey = (key: string): boolean => /^[\w.-]{1,253}$/.test(key);
+
+/** Names with this prefix belong to the operator. */
+export const reservedPrefix = 'etcdoperator.dev/';
+export const reservedLabels = ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'] as const;
+
+/** Argo CD deletes objects that have its label, have no owner, and are not in Git. PVCs and scheduled EtcdSnapshots have no owner. */
+export const instanceLabels = ['app.kubernetes.io/instance', 'argocd.argoproj.io/instance'] as const;
+
+/** On a PVC, annotations with these prefixes decide which volume Kubernetes binds. */
+export const reservedOnClaims = ['pv.kubernetes.io/', 'volume.kubernetes.io/', 'volume.beta.kubernetes.io/'] as const;
+
+export const isReservedAnnotation = (name: string): boolean => name.startsWith(reservedPrefix);
+
+/** A label by which the operator finds its objects. */
+export const isReservedLabel = (name: string): boolean =>
+  isReservedAnnotation(name) || reservedLabels.some((reserved) => reserved === name);
+
+/** On a PVC also the labels by which another tool would delete the PVC. */
+export const isReservedLabelOnClaims = (name: string): boolean =>
+  isReservedLabel(name) || instanceLabels.some((reserved) => reserved === name);
+
+/** An annotation that controls the operator, or the binding of a volume. */
+export const isReservedOnClaims = (name: string): boolean =>
+  isReservedAnnotation(name) || reservedOnClaims.some((prefix) => name.startsWith(prefix));
+
+/** HTTP/2 needs one of two ciphers, and this one fits the certificates that the operator issues. */
+export const neededCipher = 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256';

@@ -1,0 +1,123 @@
+// Which of the due keys gets a worker next. Each priority has its own line and its own workers, so none starves.
+// All passes share one core. So while an urgent one works, the other lines use a part of their workers.
+// Why not one line: docs/decisions/0041-overload.md
+// Within a line, the namespaces take turns, so thousands of keys in one do not delay another.
+import { namespaceIn } from '../sharding/share-table.ts';
+
+export const priorities = ['urgent', 'usual', 'low', 'lowest'] as const;
+export type Priority = (typeof priorities)[number];
+
+const parts: Readonly<Record<Priority, number>> = { urgent: 1, usual: 1, low: 1 / 2, lowest: 1 / 4 };
+
+/** `workers`: of the usual priority. */
+export const workersFor = (priority: Priority, workers: number): number => Math.ceil(workers * parts[priority]);
+
+/** A line has at most this many passes for each of its workers, with those that were set aside. */
+const passesPerWorker = 8;
+
+const besideUrgent = 1 / 4;
+
+class Lane {
+  /** Due keys by namespace, both in their order. A Set has each key once. */
+  readonly waiting = new Map<string, Set<string>>();
+  /** Passes that occupy a worker. */
+  readonly working = new Set<string>();
+  /** Passes that still run, and have given up their worker. */
+  readonly aside = new Set<string>();
+
+  add(key: string): void {
+    const namespace = namespaceIn(key);
+    this.waiting.set(namespace, (this.waiting.get(namespace) ?? new Set<string>()).add(key));
+  }
+
+  remove(key: string): void {
+    const namespace = namespaceIn(key);
+    const keys = this.waiting.get(namespace);
+    if (keys?.delete(key) === true && keys.size === 0) this.waiting.delete(namespace);
+  }
+
+  /** Round robin: the first key of the first namespace, which then goes to the end. */
+  next(except?: string): string | undefined {
+    for (const [namespace, keys] of this.waiting) {
+      const [key] = keys;
+      if (key === undefined || namespace === except) continue;
+      keys.delete(key);
+      this.waiting.delete(namespace);
+      if (keys.size > 0) this.waiting.set(namespace, keys);
+      return key;
+    }
+    return undefined;
+  }
+
+  /** The namespace that has all running passes, if one has. */
+  soleNamespace(): string | undefined {
+    const [first, ...others] = new Set([...this.working, ...this.aside].map(namespaceIn));
+    return others.length === 0 ? first : undefined;
+  }
+}
+
+export class Lanes {
+  readonly #lanes: Readonly<Record<Priority, Lane>> = {
+    urgent: new Lane(),
+    usual: new Lane(),
+    low: new Lane(),
+    lowest: new Lane(),
+  };
+  readonly #all = Object.values(this.#lanes);
+
+  /** A key that waits with this priority already keeps its place. */
+  add(key: string, priority: Priority): void {
+    for (const lane of this.#all) if (lane !== this.#lanes[priority]) lane.remove(key);
+    this.#lanes[priority].add(key);
+  }
+
+  /** The next key that finds a worker, and occupies it from now on. A pass that `waitsAlone` gains nothing if others make room. */
+  take(workersOf: (priority: Priority) => number, waitsAlone: (key: string) => boolean): string | undefined {
+    const isUrgent = [...this.#lanes.urgent.working].some((key) => !waitsAlone(key));
+    for (const priority of priorities) {
+      const lane = this.#lanes[priority];
+      if (lane.waiting.size === 0) continue;
+      const key = nextOf(lane, workersOf(priority), priority !== 'urgent' && isUrgent ? besideUrgent : 1);
+      if (key === undefined) continue;
+      lane.working.add(key);
+      return key;
+    }
+    return undefined;
+  }
+
+  /** These passes go on without their workers. */
+  setAside(isIdle: (key: string) => boolean): void {
+    for (const { working, aside } of this.#all) {
+      for (const key of working) if (isIdle(key) && working.delete(key)) aside.add(key);
+    }
+  }
+
+  /** The pass of this key has ended. */
+  done(key: string): void {
+    for (const { working, aside } of this.#all) if (!working.delete(key)) aside.delete(key);
+  }
+
+  /** The key of each namespace that has waited longest in this line. */
+  firsts(priority: Priority): readonly string[] {
+    return [...this.#lanes[priority].waiting.values()].map(([key = '']) => key);
+  }
+
+  /** Number of keys that wait for a worker. */
+  depth(): number {
+    let depth = 0;
+    for (const { waiting } of this.#all) for (const keys of waiting.values()) depth += keys.size;
+    return depth;
+  }
+
+  clear(): void {
+    for (const { waiting } of this.#all) waiting.clear();
+  }
+}
+
+/** While one namespace has all workers, the others get one more: its passes can be slow on purpose. `part`: of the workers that can be used. */
+function nextOf(lane: Lane, workers: number, part: number): string | undefined {
+  const { working, aside } = lane;
+  if (working.size < workers * part && working.size + aside.size < workers * passesPerWorker) return lane.next();
+  const sole = workers > 1 && working.size + aside.size > 1 ? lane.soleNamespace() : undefined;
+  return sole === undefined ? undefined : lane.next(sole);
+}

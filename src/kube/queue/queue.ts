@@ -1,0 +1,184 @@
+// The work queue decides which key has its pass now. Each key has one pass at a time. A key that is enqueued during its pass gets one more pass.
+// The queue has only keys, and knows nothing about Kubernetes.
+import { backOffMs, type BackOff } from '../../values/backoff.ts';
+import type { Clock } from '../clock.ts';
+import { Lanes, type Priority } from './lanes.ts';
+
+export interface PassReport {
+  readonly key: string;
+  /** Time between the moment when the pass was due and its start. */
+  readonly waitedMs: number;
+  readonly ranMs: number;
+  /** The error of the pass, and when the key has its next pass. */
+  readonly failure?: { readonly error: unknown; readonly retryMs: number; readonly failures: number };
+}
+
+export interface QueueOptions {
+  readonly clock: Clock;
+  /** One pass. If it throws, the key backs off. The pass asks for its next pass with `later`. */
+  readonly run: (key: string, signal: AbortSignal) => Promise<void>;
+  /** Number of passes at the same time, for different keys of this priority. It can change at any time. Default: 4. */
+  readonly workers?: (priority: Priority) => number;
+  /** Asked whenever the key is due, or enqueued again. Default: usual. */
+  readonly priorityOf?: (key: string) => Priority;
+  /** The running pass waits for something that other keys do not need. If that lasts, another key gets its worker. */
+  readonly waitsAlone?: (key: string) => boolean;
+  /** After this error, no pass of the key starts for so many milliseconds. */
+  readonly retryAfterMs?: (error: unknown) => number;
+  /** The back-off after this error. Default: 0.25 s, doubled up to 60 s. */
+  readonly backOff?: (error: unknown) => BackOff;
+  readonly onPass?: (report: PassReport) => void;
+  /** Between 0 and 1, for the back-off. */
+  readonly random?: () => number;
+}
+
+const defaultBackOff: BackOff = { firstMs: 250, maxMs: 60_000 };
+
+/** `enqueue` ends a back-off early. Failing passes of one key still have at least this distance. */
+const rungRetryMs = 1_000;
+
+/** While keys wait, the queue looks for workers this often. */
+const tickMs = 100;
+
+/** A pass keeps its worker for at least this time. */
+const asideAfterMs = 500;
+
+interface Entry {
+  failures: number;
+  /** After a failure no pass starts before this time, not even after `enqueue`. */
+  notBefore: number;
+  /** When the next pass is due. */
+  due: number | undefined;
+  startedAt: number | undefined;
+  cancelTimer: (() => void) | undefined;
+}
+
+export class Queue {
+  readonly #options: QueueOptions;
+  readonly #clock: Clock;
+  readonly #entries = new Map<string, Entry>();
+  readonly #lanes = new Lanes();
+  readonly #running = new Map<string, Promise<void>>();
+  readonly #stopping = new AbortController();
+  #cancelTick: (() => void) | undefined;
+
+  constructor(options: QueueOptions) {
+    this.#options = options;
+    this.#clock = options.clock;
+  }
+
+  /** The object of this key has changed: a pass follows now, or after the running one. */
+  enqueue(key: string): void {
+    this.later(key, 0);
+  }
+
+  /** A pass in this many milliseconds, or earlier. */
+  later(key: string, ms: number): void {
+    const entry = this.#entries.get(key) ?? newEntry();
+    this.#entries.set(key, entry);
+    const due = Math.max(this.#clock.now() + ms, entry.notBefore);
+    // A key that waits for a worker possibly has another priority now.
+    if (entry.cancelTimer !== undefined && entry.due !== undefined && entry.due <= due) return;
+    entry.due = Math.min(due, entry.due ?? due);
+    this.#schedule(key, entry);
+  }
+
+  /** Number of due keys that wait for a worker. */
+  depth(): number {
+    return this.#lanes.depth();
+  }
+
+  /** For how long the oldest key of this priority has been due. 0: no key waits. */
+  lagMs(priority: Priority): number {
+    const now = this.#clock.now();
+    return this.#lanes
+      .firsts(priority)
+      .reduce((ms, key) => Math.max(ms, now - (this.#entries.get(key)?.due ?? now)), 0);
+  }
+
+  /** Number of keys that have a pass now or later. */
+  size(): number {
+    return this.#entries.size;
+  }
+
+  /** Starts no more passes, fires the signal of the running ones, and resolves when they have ended. */
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    for (const entry of this.#entries.values()) entry.cancelTimer?.();
+    this.#lanes.clear();
+    this.#cancelTick?.();
+    await Promise.all(this.#running.values());
+  }
+
+  #schedule(key: string, entry: Entry): void {
+    entry.cancelTimer?.();
+    entry.cancelTimer = undefined;
+    if (entry.due === undefined || entry.startedAt !== undefined || this.#stopping.signal.aborted) return;
+    const ms = entry.due - this.#clock.now();
+    if (ms > 0) {
+      entry.cancelTimer = this.#clock.after(ms, () => this.#schedule(key, entry));
+      return;
+    }
+    this.#lanes.add(key, this.#options.priorityOf?.(key) ?? 'usual');
+    this.#startPasses();
+  }
+
+  #startPasses(): void {
+    const { workers = () => 4, waitsAlone = () => false } = this.#options;
+    const next = () => this.#lanes.take(workers, waitsAlone);
+    for (let key = next(); key !== undefined; key = next()) {
+      this.#running.set(key, this.#pass(key, this.#entries.get(key) ?? newEntry()));
+    }
+    if (this.#lanes.depth() === 0 || this.#cancelTick !== undefined) return;
+    const expected = this.#clock.now() + tickMs;
+    this.#cancelTick = this.#clock.after(tickMs, () => this.#tick(expected));
+  }
+
+  #tick(expected: number): void {
+    this.#cancelTick = undefined;
+    const now = this.#clock.now();
+    const isLong = (key: string): boolean => now - (this.#entries.get(key)?.startedAt ?? now) >= asideAfterMs;
+    // After a late timer, passes are slow because this process lacks CPU. More passes would make each one slower.
+    if (now - expected < tickMs / 2)
+      this.#lanes.setAside((key) => isLong(key) && this.#options.waitsAlone?.(key) === true);
+    this.#startPasses();
+  }
+
+  async #pass(key: string, entry: Entry): Promise<void> {
+    const startedAt = this.#clock.now();
+    const waitedMs = startedAt - (entry.due ?? startedAt);
+    entry.startedAt = startedAt;
+    entry.due = undefined;
+    const failure = await this.#attempt(key, entry);
+    const ranMs = this.#clock.now() - startedAt;
+    entry.startedAt = undefined;
+    this.#running.delete(key);
+    this.#lanes.done(key);
+    if (failure === undefined) entry.failures = entry.notBefore = 0;
+    if (entry.due === undefined) this.#entries.delete(key);
+    else this.#schedule(key, entry);
+    this.#startPasses();
+    this.#options.onPass?.({ key, waitedMs, ranMs, ...(failure && { failure }) });
+  }
+
+  async #attempt(key: string, entry: Entry): Promise<PassReport['failure']> {
+    try {
+      // This turn lets the caller finish before the pass starts.
+      await Promise.resolve();
+      await this.#options.run(key, this.#stopping.signal);
+      return undefined;
+    } catch (error) {
+      entry.failures += 1;
+      const now = this.#clock.now();
+      const backOff = this.#options.backOff?.(error) ?? defaultBackOff;
+      const wait = backOffMs(backOff, entry.failures, this.#options.random ?? Math.random);
+      entry.notBefore = now + Math.max(Math.min(wait, rungRetryMs), this.#options.retryAfterMs?.(error) ?? 0);
+      entry.due = Math.max(entry.notBefore, Math.min(entry.due ?? Infinity, now + wait));
+      return { error, retryMs: entry.due - now, failures: entry.failures };
+    }
+  }
+}
+
+function newEntry(): Entry {
+  return { failures: 0, notBefore: 0, due: undefined, startedAt: undefined, cancelTimer: undefined };
+}

@@ -1,0 +1,175 @@
+// One Lease, taken and renewed for one holder. Only the own clock counts, so other clocks can be wrong.
+import { KubeError } from '../../errors.ts';
+import { withoutUndefined } from '../../values/without-undefined.ts';
+import { orAbsent } from '../absent.ts';
+import type { Clock } from '../clock.ts';
+import type { Kube, Patch } from '../kube.ts';
+import { leases, type Lease } from '../objects.ts';
+
+export interface HeldLeaseOptions {
+  readonly kube: Kube;
+  readonly clock: Clock;
+  readonly namespace: string;
+  readonly name: string;
+  /** The holder: two processes with the same identity both hold the Lease. */
+  readonly identity: string;
+  /** Others wait this long after the last renewal that they saw. */
+  readonly durationMs: number;
+  /** The longest duration that counts, whatever the Lease says. For a Lease that users can write. Default: no limit. */
+  readonly maxDurationMs?: number;
+  /** The time of day for the Lease. Renewals only need different times. */
+  readonly now?: (() => Date) | undefined;
+}
+
+/** A null removes the annotation. */
+type Annotations = Readonly<Record<string, string | null>>;
+
+/** The note of the last holder, after the time of its last renewal. */
+const noteAnnotation = 'etcdoperator.dev/note';
+
+export class HeldLease {
+  readonly #options: HeldLeaseOptions;
+  /** What the last holder has noted, if it released the Lease shortly before this process took it. */
+  note: string | undefined;
+  /** The Lease as last read or written, and since when it looks like this. */
+  #seen: { readonly lease: Lease; readonly at: number } | undefined;
+
+  constructor(options: HeldLeaseOptions) {
+    this.#options = options;
+  }
+
+  /** Who holds the Lease, as last read or written. */
+  holder(): string | undefined {
+    return this.#seen?.lease.spec?.holderIdentity;
+  }
+
+  /** The Lease as last read or written. */
+  seen(): Lease | undefined {
+    return this.#seen?.lease;
+  }
+
+  /**
+   * Takes a free Lease, or renews our own. Resolves to the time when the renewal was sent, or to undefined if another holds the Lease.
+   * `askedMs`: others wait this long, if that is longer than usual.
+   */
+  async renew(askedMs?: number): Promise<number | undefined> {
+    const renewedAt = this.holder() === this.#options.identity ? await this.#renewAsSeen(askedMs) : undefined;
+    if (renewedAt !== undefined) return renewedAt;
+    const lease = await this.read();
+    return lease === undefined || this.#mayTake(lease) ? this.#write(lease, askedMs) : undefined;
+  }
+
+  async read(): Promise<Lease | undefined> {
+    const { kube, namespace, name } = this.#options;
+    const lease = await orAbsent(kube.get(leases, { namespace, name }));
+    return lease && this.#see(lease);
+  }
+
+  /** Renews the Lease for whoever holds it, whatever others have written since. Undefined if the Lease does not exist. */
+  touch(annotations: Annotations): Promise<Lease | undefined> {
+    return orAbsent(this.#patch({ metadata: { annotations }, spec: { renewTime: this.#time() } }));
+  }
+
+  /** Fails if the Lease has changed since it was seen. */
+  change(annotations: Annotations, holder: string): Promise<Lease> {
+    const lease = this.seen() ?? {};
+    return this.#patch(stateOf(lease, this.#renewed(lease, holder), annotations));
+  }
+
+  /** Others can take the Lease at once. `note`: for the next holder. Fails if the Lease has changed since it was seen. */
+  async release(annotations: Annotations, note: string | undefined): Promise<void> {
+    const lease = this.seen() ?? {};
+    const noted = note === undefined ? {} : { [noteAnnotation]: `${renewalOf(lease)} ${note}` };
+    await this.#patch(stateOf(lease, { holderIdentity: '' }, { ...annotations, ...noted }));
+  }
+
+  async #patch(patch: Patch): Promise<Lease> {
+    const { kube, namespace, name } = this.#options;
+    return this.#see(await kube.patch(leases, { namespace, name }, patch));
+  }
+
+  /** Without a change by others, our last copy of the Lease is enough. */
+  async #renewAsSeen(askedMs: number | undefined): Promise<number | undefined> {
+    try {
+      return await this.#write(this.#seen?.lease, askedMs);
+    } catch (error) {
+      if (error instanceof KubeError && outdated.has(error.code)) return undefined;
+      throw error;
+    }
+  }
+
+  /** How long the holder keeps the Lease without a renewal. */
+  durationMs(): number {
+    const { durationMs, maxDurationMs = Infinity } = this.#options;
+    const statedMs = (this.#seen?.lease.spec?.leaseDurationSeconds ?? 0) * 1000;
+    return Math.min(maxDurationMs, Math.max(durationMs, statedMs));
+  }
+
+  #mayTake({ spec = {} }: Lease): boolean {
+    const { clock, identity } = this.#options;
+    if (!spec.holderIdentity || spec.holderIdentity === identity) return true;
+    return clock.now() >= (this.#seen?.at ?? Infinity) + this.durationMs();
+  }
+
+  async #write(lease: Lease | undefined, askedMs: number | undefined): Promise<number> {
+    const { kube, clock, namespace, name, identity } = this.#options;
+    const sentAt = clock.now();
+    const spec = this.#renewed(lease, identity, askedMs);
+    // A note is read once. Beside the next notes, it could be too much for the Lease.
+    const read = lease?.metadata?.annotations?.[noteAnnotation] === undefined ? undefined : { [noteAnnotation]: null };
+    const written =
+      lease === undefined
+        ? this.#see(await kube.create(leases, { metadata: { namespace, name }, spec }))
+        : await this.#patch(stateOf(lease, spec, read));
+    if (lease?.spec?.holderIdentity !== identity) this.note = this.#noteIn(lease, written);
+    return sentAt;
+  }
+
+  /** Each renewal makes an earlier note worthless, also a renewal by an older version of the operator. */
+  #noteIn(lease: Lease | undefined, taken: Lease): string | undefined {
+    if (lease === undefined) return undefined;
+    const isRecent = Math.abs(storedAt(taken) - storedAt(lease)) <= this.#options.durationMs;
+    const [time, note] = lease.metadata?.annotations?.[noteAnnotation]?.split(/ (.*)/s) ?? [];
+    return isRecent && time === renewalOf(lease) ? note : undefined;
+  }
+
+  #see(lease: Lease): Lease {
+    const isSame = lease.metadata?.resourceVersion === this.#seen?.lease.metadata?.resourceVersion;
+    if (!isSame) this.#seen = { lease, at: this.#options.clock.now() };
+    return lease;
+  }
+
+  #renewed(lease: Lease | undefined, holder: string, ms = this.#options.durationMs): NonNullable<Lease['spec']> {
+    const time = this.#time();
+    const common = { holderIdentity: holder, leaseDurationSeconds: Math.ceil(ms / 1000), renewTime: time };
+    const { holderIdentity, leaseTransitions = 0 } = lease?.spec ?? {};
+    if (holderIdentity === holder) return common;
+    return { ...common, acquireTime: time, leaseTransitions: lease === undefined ? 0 : leaseTransitions + 1 };
+  }
+
+  /** For people: no decision uses these times. */
+  #time(): string {
+    const { now = () => new Date() } = this.#options;
+    return now().toISOString().replace('Z', '000Z');
+  }
+}
+
+const renewalOf = ({ spec }: Lease): string => spec?.renewTime ?? '';
+
+/** When the API server stored the last change of the spec, by its own clock: holders have other clocks. NaN if the API server does not say it. */
+function storedAt({ metadata }: Lease): number {
+  const changes = metadata?.managedFields?.filter(({ fieldsV1 }) => Object(fieldsV1)['f:spec'] !== undefined) ?? [];
+  return Math.max(...changes.map(({ time }) => Date.parse(time ?? '')));
+}
+
+/** Another client has written first. */
+export const isOvertaken = (error: unknown): boolean =>
+  error instanceof KubeError && (error.code === 'Conflict' || error.code === 'AlreadyExists');
+
+const outdated = new Set(['Conflict', 'NotFound']);
+
+/** A patch that fails if another client has written since. */
+function stateOf({ metadata = {} }: Lease, spec: NonNullable<Lease['spec']>, annotations?: Annotations): Patch {
+  const { uid, resourceVersion } = metadata;
+  return { metadata: withoutUndefined<NonNullable<Patch['metadata']>>({ uid, resourceVersion, annotations }), spec };
+}

@@ -1,0 +1,125 @@
+// The shares that this replica works in, until when it is allowed to write there, and which passes run in them.
+import type { Clock } from '../clock.ts';
+import { shareCount, shareOf, type Notes } from './share-table.ts';
+
+/** Whether a namespace is among those that have come or gone. */
+export type Among = (namespace: string) => boolean;
+
+export interface ShareListener {
+  /** Passes can begin there. `notes`: of the replica that worked there a moment ago. */
+  readonly opened?: (among: Among, notes: Notes) => void;
+  /** Another replica can work there. No pass runs there any more. */
+  readonly left?: (among: Among) => void;
+}
+
+/** What controllers need to know. */
+export interface Shares {
+  isOpen(namespace: string): boolean;
+  /** The number of shares. */
+  size(): number;
+  /** The share does not move on in order, and does not open again, until the pass has ended. */
+  during(namespace: string, pass: () => Promise<void>): Promise<void>;
+  listen(listener: ShareListener): void;
+}
+
+/** For controllers that work alone. */
+export const allOpen: Shares = {
+  isOpen: () => true,
+  size: () => shareCount,
+  during: (_, pass) => pass(),
+  listen: () => undefined,
+};
+
+/** `closing`: no pass begins, and those that run can still write. `lost`: they cannot. */
+type State = 'open' | 'closing' | 'lost';
+
+export class OwnShares implements Shares {
+  readonly #clock: Clock;
+  readonly #states = new Map<number, State>();
+  /** The number of passes, by share. */
+  readonly #running = new Map<number, number>();
+  readonly #listeners: ShareListener[] = [];
+  #until = -Infinity;
+  #cancelDeadline: () => void = () => undefined;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  isOpen(namespace: string): boolean {
+    return this.#states.get(shareOf(namespace)) === 'open' && this.isInTime();
+  }
+
+  async during(namespace: string, pass: () => Promise<void>): Promise<void> {
+    const share = shareOf(namespace);
+    this.#running.set(share, (this.#running.get(share) ?? 0) + 1);
+    try {
+      await pass();
+    } finally {
+      const others = (this.#running.get(share) ?? 1) - 1;
+      if (others > 0) this.#running.set(share, others);
+      else this.#running.delete(share);
+      if (this.#states.get(share) === 'lost') this.#lose([share]);
+    }
+  }
+
+  listen(listener: ShareListener): void {
+    this.#listeners.push(listener);
+  }
+
+  /** On the clock: no write is in progress after this moment. If it has passed, start no write. */
+  mayWriteUntil(namespace: string): number {
+    const state = this.#states.get(shareOf(namespace));
+    return state === 'open' || state === 'closing' ? this.#until : -Infinity;
+  }
+
+  isInTime(): boolean {
+    return this.#clock.now() < this.#until;
+  }
+
+  size(): number {
+    return this.#states.size;
+  }
+
+  isQuiet(share: number): boolean {
+    return !this.#running.has(share);
+  }
+
+  /** No other replica takes a share from this one before that moment. */
+  keepUntil(until: number): void {
+    // Not only by the timer, which fires late in a process that was frozen.
+    if (!this.isInTime()) this.loseAll();
+    this.#cancelDeadline();
+    this.#until = until;
+    this.#cancelDeadline = this.#clock.after(until - this.#clock.now(), () => this.loseAll());
+  }
+
+  loseAll(): void {
+    this.#cancelDeadline();
+    this.#until = -Infinity;
+    this.#lose([...this.#states.keys()]);
+  }
+
+  /** `owned`: as the table says. `keeps`: the share is not about to move on. */
+  follow(owned: readonly number[], keeps: (share: number) => boolean, notes: Notes): void {
+    this.#lose([...this.#states.keys()].filter((share) => !owned.includes(share)));
+    const before = new Map(this.#states);
+    // A pass that began before its share was lost has an old view, so it never writes again.
+    const usable = this.isInTime() ? owned.filter((share) => before.get(share) !== 'lost') : [];
+    for (const share of usable) this.#states.set(share, keeps(share) ? 'open' : 'closing');
+    const opened = usable.filter((share) => keeps(share) && before.get(share) !== 'open');
+    if (opened.length > 0) for (const listener of this.#listeners) listener.opened?.(among(opened), notes);
+  }
+
+  #lose(shares: readonly number[]): void {
+    for (const share of shares) this.#states.set(share, 'lost');
+    const left = shares.filter((share) => this.isQuiet(share));
+    for (const share of left) this.#states.delete(share);
+    if (left.length > 0) for (const listener of this.#listeners) listener.left?.(among(left));
+  }
+}
+
+function among(shares: readonly number[]): Among {
+  const set = new Set(shares);
+  return (namespace) => set.has(shareOf(namespace));
+}

@@ -1,0 +1,50 @@
+/**
+ * The EtcdOperation CheckPerformance on a real kube-apiserver.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6
+ */
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { apiVersion } from '../../../src/crd/kinds.ts';
+import { messages } from '../../../src/crd/schema/messages.ts';
+import { paths, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
+
+let ground: CrdGround;
+
+beforeAll(async () => {
+  ground = await startCrdGround();
+}, 600_000);
+afterAll(() => ground.stop());
+
+const operations = paths['EtcdOperation'] ?? '';
+
+function create(more: object, metadata: object = { generateName: 'check-' }) {
+  const spec = { clusterName: 'etcd', type: 'CheckPerformance', ...more };
+  return ground.api.create(`${operations}?${strict}`, { apiVersion, kind: 'EtcdOperation', metadata, spec });
+}
+
+const both = ['StopLeader', 'KillLeader'];
+
+test.each([
+  [{}, []],
+  [{ check: {} }, []],
+  [{ check: { faults: both } }, []],
+  [{ check: { writesPerSecond: 1000, duration: '10m' } }, []],
+  [{ check: { duration: '40s', faults: both } }, []],
+  [{ check: { duration: '39s', faults: both } }, [messages.checkFaults]],
+  [{ check: { writesPerSecond: 0 } }, [messages.checkRate]],
+  [{ check: { writesPerSecond: 1001 } }, [messages.checkRate]],
+  [{ check: { duration: '9s' } }, [messages.checkDuration]],
+  [{ check: { duration: '60', faults: both } }, [messages.checkDuration]],
+  [{ type: 'Restart', check: {} }, [messages.operationCheck]],
+])('%j', async (spec, sentences) => {
+  expect(told(await create(spec))).toEqual(sentences);
+});
+
+test('a test that runs gets no other fault, and loses none', async () => {
+  await create({ check: { faults: ['StopLeader'] } }, { name: 'kept' });
+  for (const check of [{ faults: both }, null])
+    expect(told(await ground.api.patch(`${operations}/kept`, { spec: { check } }))).toEqual([
+      messages.operationTaskKept,
+    ]);
+});

@@ -1,0 +1,56 @@
+/**
+ * `backup.history` on a real kube-apiserver.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6
+ */
+import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import { messages } from '../../../src/crd/schema/messages.ts';
+import { startCrdGround, told, type CrdGround } from '../../support/environments/crd.ts';
+
+let ground: CrdGround;
+
+beforeAll(async () => {
+  ground = await startCrdGround();
+}, 600_000);
+afterAll(() => ground.stop());
+beforeEach(() => ground.clear());
+
+const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } };
+
+test('an empty object turns the history on', async () => {
+  await ground.create({ backup: { destination, history: {} } });
+  expect(await ground.stored()).toMatchObject({ spec: { backup: { history: { interval: '2s', keep: '72h' } } } });
+});
+
+test('a destination alone does not', async () => {
+  await ground.create({ backup: { destination } });
+  expect(await ground.stored()).not.toHaveProperty('spec.backup.history');
+});
+
+test.each([
+  [{ interval: '1s', keep: '30d' }, []],
+  [{ interval: '5m', keep: '2w' }, []],
+  [{ interval: '1m30s', keep: '1.5h' }, []],
+  [{ interval: '500ms' }, [messages.historyInterval]],
+  [{ interval: '301s' }, [messages.historyInterval]],
+  [{ interval: '2' }, [messages.historyInterval]],
+  [{ keep: '0s' }, [messages.historyKeep]],
+  [{ keep: '3 days' }, [messages.historyKeep]],
+])('%j', async (history, sentences) => {
+  expect(told(await ground.create({ backup: { destination, history } }))).toEqual(sentences);
+});
+
+test('a history needs a destination, also later', async () => {
+  expect(told(await ground.create({ backup: { history: {} } }))).toEqual([messages.historyDestination]);
+  await ground.create({ backup: { destination, history: {} } });
+  expect(told(await ground.change({ backup: { destination: null } }))).toEqual([messages.historyDestination]);
+  expect((await ground.change({ backup: { destination: null, history: null } })).status).toBe(200);
+});
+
+test('the status takes an open interruption, and a cause of a later operator', async () => {
+  await ground.create({ backup: { destination, history: {} } });
+  const [from, until] = ['2026-01-01T10:00:00Z', '2026-01-01T11:00:00Z'];
+  const backup = { from, until, interruptions: [{ from: until, cause: 'Novel' }], lateSpans: [{ from, until }] };
+  expect((await ground.report({ backup })).status).toBe(200);
+});

@@ -1,0 +1,62 @@
+/**
+ * The types RestoreKeys and ListChanges on a real kube-apiserver.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6
+ */
+import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import { messages } from '../../../src/crd/schema/messages.ts';
+import type { Written } from '../../support/builders/cluster-specs.ts';
+import { operations, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
+import { changes, outcome } from '../../support/builders/outcomes.ts';
+
+let ground: CrdGround;
+
+beforeAll(async () => {
+  ground = await startCrdGround();
+}, 600_000);
+afterAll(() => ground.stop());
+beforeEach(() => ground.clear());
+
+const restoring = (more: Written = {}): Written => ({
+  type: 'RestoreKeys',
+  clusterID: 'cafe',
+  restoreKeys: { prefix: '/shop/', target: 'Time', time: '2026-01-31T10:14:59+01:00', ...more },
+});
+
+const create = (spec: Written) =>
+  ground.api.create(`${operations}?${strict}`, {
+    apiVersion: 'etcdoperator.dev/v1alpha1',
+    kind: 'EtcdOperation',
+    metadata: { name: 'now' },
+    spec: { clusterName: 'etcd', ...spec },
+  });
+
+test.each<[string, Written]>([
+  ['a prefix', restoring({ overwrite: true, previewRevision: 2 ** 40 })],
+  ['a key', restoring({ prefix: undefined, key: '/a', target: 'Revision', time: undefined, revision: 2 ** 40 })],
+  ['a list', { type: 'ListChanges', listChanges: { key: '/a' } }],
+])('%s is taken, with its status', async (_, spec) => {
+  await create(spec);
+  const status = { observedGeneration: 1, preview: outcome, restored: outcome, changes };
+  await ground.api.patch(`${operations}/now/status?${strict}`, { status });
+  expect((await ground.api.get(`${operations}/now`)).object).toMatchObject({ status });
+});
+
+test.each<[string, Written, string]>([
+  ['an empty prefix', restoring({ prefix: '' }), messages.keysEmptyPrefix],
+  ['no prefix', restoring({ prefix: undefined }), messages.keysChoice],
+  ['a prefix and a key', restoring({ key: '/a' }), messages.keysChoice],
+  ['no moment', restoring({ time: undefined }), messages.restoreTarget],
+  ['no cluster ID', { ...restoring(), clusterID: undefined }, messages.operationClusterID],
+  ['keys for another type', { ...restoring(), type: 'Switch' }, messages.operationKeys],
+  ['a list without its field', { type: 'ListChanges' }, messages.operationKeys],
+])('%s is refused', async (_, spec, message) => {
+  expect(told(await create(spec))).toContain(message);
+});
+
+test('a dry run cannot become a restore', async () => {
+  await create(restoring({ dryRun: true }));
+  const answer = await ground.api.patch(`${operations}/now?${strict}`, { spec: { restoreKeys: { dryRun: false } } });
+  expect(told(answer)).toContain(messages.operationTaskKept);
+});

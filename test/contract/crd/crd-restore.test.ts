@@ -1,0 +1,94 @@
+/**
+ * What a real API server accepts as the moment or the file of a restore, in an EtcdCluster and in an EtcdOperation.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6
+ */
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
+import { messages } from '../../../src/crd/schema/messages.ts';
+import type { Written } from '../../support/builders/cluster-specs.ts';
+import { operations, startCrdGround, strict, told, type CrdGround } from '../../support/environments/crd.ts';
+
+let ground: CrdGround;
+beforeAll(async () => {
+  ground = await startCrdGround();
+}, 120_000);
+afterEach(() => ground.clear());
+afterAll(() => ground.stop());
+
+const snapshot = { source: 'Snapshot', snapshotName: 'nightly' };
+const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } };
+const at = (location: Written): Written => ({ source: 'Location', location: { destination, ...location } });
+const cluster = { namespace: 'prod', name: 'etcd' };
+
+const creators = {
+  EtcdCluster: (restore: Written) => ground.create({ size: 1, bootstrap: { restore } }),
+  EtcdOperation: (restore: Written) =>
+    ground.api.create(`${operations}?${strict}&dryRun=All`, {
+      apiVersion: 'etcdoperator.dev/v1alpha1',
+      kind: 'EtcdOperation',
+      metadata: { name: 'back' },
+      spec: { clusterName: 'etcd', type: 'Restore', clusterID: 'cafe', restore },
+    }),
+};
+
+describe.each(Object.entries(creators))('%s', (_, create) => {
+  test.each<Written>([
+    snapshot,
+    { ...snapshot, target: 'Snapshot' },
+    { source: 'Schedule', scheduleName: 'nightly', target: 'Newest' },
+    { ...at({ cluster }), target: 'Time', time: '2026-01-31T10:14:59.5+01:00' },
+    { ...at({ manifest: 'a.json' }), target: 'Revision', revision: 7_000_000_123 },
+    at({ file: 'db-2026-01-31_10-00' }),
+  ])('accepts %j, and adds nothing', async (restore) => {
+    const { status, message, object } = await create(restore);
+    expect([status, message]).toEqual([201, '']);
+    const { spec } = Object(object);
+    expect(spec.restore ?? spec.bootstrap.restore).toEqual(restore);
+  });
+
+  test.each<[Written, string]>([
+    [{ ...snapshot, time: '2026-01-31T10:14:59Z' }, messages.restoreTarget],
+    [{ ...snapshot, target: 'Time' }, messages.restoreTarget],
+    [{ ...snapshot, target: 'Revision' }, messages.restoreTarget],
+    [{ ...snapshot, target: 'Newest', revision: 5 }, messages.restoreTarget],
+    [{ ...snapshot, target: 'Time', time: '2026-01-31T10:14:59' }, 'date-time'],
+    [{ ...snapshot, target: 'Time', time: '10 minutes ago' }, 'date-time'],
+    [{ ...snapshot, target: 'Revision', revision: 0 }, 'greater than or equal to 1'],
+    [{ ...at({ file: 'db' }), target: 'Newest' }, messages.restoreFile],
+    [at({ file: 'db', cluster }), messages.restoreLocation],
+    [at({ manifest: 'a.json', cluster }), messages.restoreLocation],
+    [at({}), messages.restoreLocation],
+  ])('refuses %j', async (restore, words) => {
+    const answer = await create(restore);
+    expect([answer.status, answer.message]).toEqual([422, expect.stringContaining(words)]);
+  });
+});
+
+test.each<[keyof typeof creators, Written, number]>([
+  ['EtcdOperation', { target: 'Newest', revisionJump: 0 }, 422],
+  ['EtcdOperation', { target: 'Revision', revision: 5, revisionJump: 1 }, 422],
+  ['EtcdOperation', { target: 'Snapshot', revisionJump: 0 }, 201],
+  ['EtcdOperation', { revisionJump: 0 }, 201],
+  ['EtcdCluster', { target: 'Newest', revisionJump: 0 }, 201],
+])('a moment in place always has the jump of the operator: %s with %j', async (kind, more, status) => {
+  const answer = await creators[kind]({ ...snapshot, ...more });
+  expect(answer).toMatchObject({
+    status,
+    message: expect.stringContaining(status === 201 ? '' : 'Remove revisionJump'),
+  });
+});
+
+test.each<Written>([snapshot, { ...snapshot, target: 'Time', time: '2026-01-31T10:14:59Z' }])(
+  'a cluster that has started with %j can be applied again, but gets no other moment',
+  async (restore) => {
+    await creators.EtcdCluster(restore);
+    const storage = { medium: 'Disk', size: '4Gi' };
+    const reached = { revision: '7000000123', time: '2026-01-31T10:14:59Z', readTime: '2026-02-01T00:00:00Z' };
+    const first = { token: 't', version: '3.6.16', size: 1, members: ['etcd-aaaaa'], storage, restore, reached };
+    expect((await ground.report({ bootstrap: { ...first, startTime: reached.readTime } })).message).toBe('');
+    expect((await ground.change({ size: 3, bootstrap: { restore } })).message).toBe('');
+    const other = { target: 'Time', time: '2026-01-31T10:15:00Z' };
+    expect(told(await ground.change({ bootstrap: { restore: other } }))).toEqual([messages.restoreKept]);
+  },
+);

@@ -1,0 +1,165 @@
+// The agent of a CheckPerformance at real members.
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import type { CheckTask, Measured } from '../../../src/agent/protocol/check-task.ts';
+import { check, type CheckTools } from '../../../src/agent/check/check.ts';
+import { rootEntries } from '../../../src/controllers/cluster/assess/auth/auth.ts';
+import { verdictOf } from '../../../src/controllers/operation/check-verdict.ts';
+import { checkPrefix } from '../../../src/etcd/check-keys.ts';
+import { unknownIdentity } from '../../../src/etcd/credentials.ts';
+import { toHex } from '../../../src/etcd/endpoint.ts';
+import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
+import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
+import { secureMember } from '../../support/environments/secure-member.ts';
+
+export function checkContract(minor: Minor): void {
+  describe(`a test of the cluster, ${minor}`, () => {
+    jest.setTimeout(120_000);
+    let ground: RealGround;
+    let all: readonly Place[];
+    let first: Place;
+    let clusterID: string;
+    let acknowledged: number;
+
+    beforeEach(async () => void (ground = await realEtcd(minor)));
+    afterEach(() => ground.close());
+
+    async function until(isSo: () => unknown): Promise<void> {
+      while (
+        !(await Promise.resolve()
+          .then(isSo)
+          .catch(() => false))
+      )
+        await ground.pass();
+    }
+
+    async function start(one: Place, ...others: readonly string[]): Promise<void> {
+      [first, all, acknowledged] = [one, [one, ...others.map((name) => ground.place(name))], 0];
+      for (const place of all) ground.start(place, { state: 'new', members: all, token: 't' }, { checkAtBoot: false });
+      for (const place of all) await until(() => ground.etcd.members(place));
+      clusterID = toHex((await ground.etcd.status(first)).header.clusterID);
+    }
+
+    async function measure(task: Partial<CheckTask>, tools: Partial<CheckTools> = {}): Promise<Measured> {
+      const usual = { uid: 'u', writesPerSecond: 100, durationMs: 4_000, holdsMembers: false };
+      const answer = await check(
+        { kind: 'Check', clusterID, voters: all, ...usual, ...task },
+        {
+          identity: () => unknownIdentity('agent'),
+          say: (line) => (acknowledged = line.check.acknowledged),
+          stopping: new AbortController().signal,
+          patienceMs: 30_000,
+          ...tools,
+        },
+      );
+      if (!answer.ok || answer.measured === undefined) throw new Error('no figures');
+      return answer.measured;
+    }
+
+    async function leader(): Promise<Place> {
+      const statuses = await Promise.all(all.map((place) => ground.etcd.status(place)));
+      return all[statuses.findIndex((each) => each.leader === each.header.memberID)] ?? first;
+    }
+
+    test('each write is acknowledged and found, and the operator deletes these keys and no others', async () => {
+      await start(ground.place('a'), 'b', 'c');
+      const others = ['etcdoperator.dev/check', 'etcdoperator.dev/check0', 'shop'];
+      for (const key of others) await ground.write(first, key);
+      const disk = { fsyncP99: expect.any(Number), commitP99: expect.any(Number) };
+      expect(await measure({ writesPerSecond: 300 })).toMatchObject({
+        acknowledged: 1200,
+        unanswered: 0,
+        lost: 0,
+        members: [disk, disk, disk],
+      });
+      expect(await ground.etcd.countCheckKeys(first)).toBe(1200);
+      const { revision } = (await ground.etcd.status(first)).header;
+      await until(() =>
+        ground.etcd.deleteCheckKeys(first).then(async () => (await ground.etcd.countCheckKeys(first)) === 0),
+      );
+      expect((await ground.etcd.status(first)).header.revision).toBe(revision + 2n);
+      expect(await allKeys(first)).toMatchObject(others.map((key) => ({ key: base64(key) })));
+    });
+
+    test('a write that is lost on purpose gives the verdict WritesLost', async () => {
+      await start(ground.place('a'));
+      const measuring = measure({});
+      await until(() => acknowledged > 0);
+      const [{ key }] = (await gateway(first, 'kv/range', { key: base64(checkPrefix), range_end: 'AA==', limit: 1 }))
+        .kvs;
+      await gateway(first, 'kv/deleterange', { key });
+      const measured = await measuring;
+      expect(measured.lost).toBe(1);
+      expect(verdictOf({ writesPerSecond: 100, durationMs: 4_000, faults: [] }, measured, 0).verdict).toBe(
+        'WritesLost',
+      );
+    });
+
+    test('while etcd hangs, writes are still due, and their wait counts', async () => {
+      await start(ground.place('a'));
+      let lines = 0;
+      const say = () => ((lines += 1) === 1 ? ground.freeze(first) : lines === 4 && ground.thaw(first));
+      const { acknowledged: count, p50, longestGap, lost } = await measure({ durationMs: 3_500 }, { say });
+      expect([count, lost]).toEqual([350, 0]);
+      expect(longestGap).toBeGreaterThan(2_000);
+      expect(p50).toBeGreaterThan(500);
+    });
+
+    test('a leader that gets SIGTERM cannot hand over while the agent holds it, and no write is lost when it is killed', async () => {
+      await start(ground.place('a'), 'b', 'c');
+      const old = await leader();
+      let lines = 0;
+      const measuring = measure({ durationMs: 10_000, holdsMembers: true }, { say: () => (lines += 1) });
+      await until(() => lines >= 1);
+      void ground.quit(old);
+      const since = lines;
+      await until(() => lines >= since + 3);
+      await ground.stop(old);
+      expect(ground.said(old)).toMatch(/received signal/);
+      // 3.4 ends open calls at once, so the operator refuses KillLeader there.
+      expect(minor !== '3.4' && ground.said(old).includes('leadership transfer')).toBe(false);
+      ground.start(old, voidedTicket(old, { token: 't' }), { checkAtBoot: false });
+      expect(await measuring).toMatchObject({ lost: 0 });
+    });
+
+    test('without a quorum the agent stops early, and claims nothing about losses', async () => {
+      await start(ground.place('a'), 'b');
+      const measuring = measure({ durationMs: 600_000 }, { patienceMs: 4_000 });
+      await until(() => acknowledged > 0);
+      await ground.stop(first);
+      expect(await measuring).toEqual(expect.not.objectContaining({ lost: expect.anything() }));
+      expect(await measuring).toMatchObject({ gaveUp: true });
+    });
+
+    test('the agent writes to no other cluster', async () => {
+      await start(ground.place('a'));
+      await expect(measure({ clusterID: 'cafe' }, { patienceMs: 2_000 })).rejects.toThrow('cluster cafe was expected');
+      expect(await allKeys(first)).toEqual([]);
+    });
+
+    test('with a password alone, the agent logs in, also again after the member has restarted', async () => {
+      const secure = await secureMember(ground.place('a'));
+      const { secured } = secure.place;
+      await start({ ...secure.place, ...(secured && { secured: { ...secured, requireCertificate: false } }) });
+      for (const entry of rootEntries) await ground.etcd.changeAuthentication(first, entry, true);
+      await ground.etcd.setPassword(first, 'root', base64('secret'));
+      await ground.etcd.changeAuthentication(first, { kind: 'Enabled' }, true);
+      const identity = {
+        ...(await secure.identityOf(undefined)),
+        logins: async () => [{ user: 'root', password: 'secret' }],
+      };
+      const stopping = new AbortController();
+      const tools = { identity: async () => identity, stopping: stopping.signal };
+      const measuring = measure({ serverName: 'a', durationMs: 600_000 }, tools);
+      await until(() => acknowledged > 0);
+      await ground.stop(first);
+      const before = acknowledged;
+      ground.start(first, voidedTicket(first, { token: 't' }));
+      await until(() => acknowledged > before + 300);
+      stopping.abort();
+      await expect(measuring).rejects.toThrow('aborted');
+      await secure.close();
+    });
+  });
+}

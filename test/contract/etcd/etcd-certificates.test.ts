@@ -1,0 +1,91 @@
+/**
+ * What etcd does when certificates change, end, or come from a CA that a member does not trust. The rules about certificates rely on this.
+ *
+ * @level full
+ * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
+ */
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { issuerAt } from '../../../src/controllers/certificates/controller.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
+import { issueAuthority } from '../../../src/pki/issue.ts';
+import { hour, lifetime, SecuredMembers } from '../../support/environments/secured-members.ts';
+
+const [first, second, stranger] = [
+  await issueAuthority('first', lifetime),
+  await issueAuthority('second', lifetime),
+  await issueAuthority('stranger', lifetime),
+];
+const secure = { peer: 'On', client: 'Require' } as const;
+
+/** The tests tell one story. The last member is always the one that is late. */
+function certificateContract(minor: Minor): void {
+  describe(`certificates, ${minor}`, () => {
+    jest.setTimeout(300_000);
+    let members: SecuredMembers;
+
+    beforeAll(async () => {
+      members = await SecuredMembers.create(minor, [first, second]);
+      const all = members.places.map((place) => members.with(place, secure));
+      for (const place of all) members.ground.start(place, { state: 'new', members: all, token: 't' });
+      await members.connected();
+    });
+
+    afterAll(() => members.close());
+
+    const parts = () => {
+      const [a, b, late] = members.places;
+      if (a === undefined || b === undefined || late === undefined) throw new Error('no three places');
+      return { others: [a, b], late };
+    };
+
+    test('a member that does not trust the new CA yet is cut off, and a restart with both CAs helps', async () => {
+      const { others, late } = parts();
+      for (const place of others) {
+        await members.trust(place, first, second);
+        await members.restart(place, secure);
+        await members.connected();
+      }
+      for (const place of members.places) await members.show(place, await members.leaf(second));
+      await members.restart(late, secure);
+      await members.says('unknown authority', late);
+      await members.trust(late, first, second);
+      await members.restart(late, secure);
+      await members.connected();
+    });
+
+    test('a member shows its new certificate without a restart, and to everybody who asks', async () => {
+      const { host } = parts().late;
+      expect([await issuerAt(host, 2379), await issuerAt(host, 2380)]).toEqual(['CN=second', 'CN=second']);
+      await members.show(parts().late, await members.leaf(first));
+      expect([await issuerAt(host, 2379), await issuerAt(host, 2380)]).toEqual(['CN=first', 'CN=first']);
+      expect(await issuerAt(host, 2381)).toBeUndefined();
+    });
+
+    test.each([
+      { what: 'has ended', authority: first, changes: { endsAt: Date.now() - 1_000 }, words: 'is after' },
+      {
+        what: 'is not valid yet, because a clock is wrong',
+        authority: first,
+        changes: { startsAt: Date.now() + hour / 2 },
+        words: 'is before',
+      },
+      { what: 'comes from an unknown CA', authority: stranger, changes: {}, words: 'unknown authority' },
+      {
+        what: 'has the name of another cluster',
+        authority: first,
+        changes: { identity: 'peers.other.example' },
+        words: 'client certificate authentication failed',
+      },
+    ])('a certificate that $what cuts a member off, and a good one helps without a restart', async (bad) => {
+      const { others, late } = parts();
+      await members.show(late, await members.leaf(bad.authority, bad.changes));
+      await members.restart(late, secure);
+      await members.says('serving peer traffic', late);
+      await members.says(bad.words, ...others);
+      await members.show(late, await members.leaf(second));
+      await members.connected();
+    });
+  });
+}
+
+for (const minor of ['3.4', '3.5', '3.6', '3.7'] as const) certificateContract(minor);

@@ -1,0 +1,131 @@
+// By which hashes the operator compares the data of members.
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import { minorOf } from '../../../src/etcd/versions.ts';
+import type { Ground, Place } from '../../support/environments/etcd.ts';
+
+/** The tests tell one story. */
+export function hashContract(name: string, prepare: () => Promise<Ground>): void {
+  describe(`the hash of the data, ${name}`, () => {
+    jest.setTimeout(90_000);
+    let ground: Ground;
+    let all: Place[];
+    /** The last compaction but one. */
+    let compacted: bigint | undefined;
+
+    beforeAll(async () => {
+      ground = await prepare();
+      all = ['a', 'b', 'c'].map((each) => ground.place(each));
+      for (const place of all) ground.start(place, { state: 'new', members: all, token: 't' });
+      for (const place of all) await answer(place);
+    });
+
+    afterAll(() => ground.close());
+
+    const answer = async (place: Place): Promise<void> => {
+      while (!(await succeeds(ground.etcd.members(place)))) await ground.pass();
+    };
+
+    const latest = async (): Promise<bigint> => {
+      const statuses = await Promise.all(all.map((place) => ground.etcd.status(place)));
+      return statuses.map(({ header }) => header.revision).reduce((a, b) => (a < b ? a : b));
+    };
+
+    const hashes = (revision: bigint) => Promise.all(all.map((place) => ground.etcd.hashKV(place, revision)));
+
+    const compact = async (revision: bigint): Promise<void> => {
+      await ground.compact(all[0] ?? none(), revision);
+      for (const place of all)
+        while ((await ground.etcd.hashKV(place, 0n)).compactRevision < revision) await ground.pass();
+    };
+
+    const writeAll = async (...keys: readonly string[]): Promise<bigint> => {
+      for (const key of keys) await ground.write(all[0] ?? none(), key);
+      const { revision } = (await ground.etcd.status(all[0] ?? none())).header;
+      while ((await latest()) < revision) await ground.pass();
+      return revision;
+    };
+
+    test('is the same on all members, at a revision that all have', async () => {
+      const revision = await writeAll('apple', 'pear');
+      const [a, b, c] = await hashes(revision);
+      expect(a).toMatchObject({ revision, hash: expect.any(Number) });
+      expect([b, c]).toEqual([a, a]);
+      expect(await ground.etcd.hashKV(all[1] ?? none(), 0n)).toEqual(a);
+      expect((await hashes(revision - 1n)).map(({ hash }) => hash)).not.toContain(a?.hash);
+    });
+
+    test('exists neither for a compacted revision nor for a later one', async () => {
+      const revision = await writeAll('plum');
+      await expect(hashes(revision + 1n)).rejects.toThrow(/future revision/);
+      await ground.compact(all[0] ?? none(), revision);
+      while (!(await succeeds(refused(ground.etcd.hashKV(all[2] ?? none(), revision - 2n))))) await ground.pass();
+      await expect(ground.etcd.hashKV(all[0] ?? none(), revision - 2n)).rejects.toThrow(/compacted/);
+    });
+
+    test('is kept of each compaction from 3.5 on, so that it costs nothing', async () => {
+      const [first = none()] = all;
+      const { compactRevision: before } = await ground.etcd.hashKV(first, 0n);
+      const next = await writeAll('cherry');
+      await compact(next);
+      if (minorOf(ground.version) === '3.4') return expect(hashes(before)).rejects.toThrow(/compacted/);
+      const [a, b, c] = await hashes(before);
+      expect(a).toMatchObject({ revision: before, hash: expect.any(Number) });
+      expect([b, c]).toEqual([a, a]);
+      expect((await ground.etcd.metrics(first)).compactRevision).toBe(Number(next));
+      compacted = before;
+    });
+
+    test('of a restarted member is comparable at the latest revision, though the others keep an earlier hash', async () => {
+      const [, , c = none()] = all;
+      await ground.quit(c);
+      ground.start(c, voidedTicket(c, { token: 't' }), { checkAtBoot: false });
+      await answer(c);
+      if (compacted !== undefined) await expect(ground.etcd.hashKV(c, compacted)).rejects.toThrow(/compacted/);
+      const [first, ...others] = await hashes(0n);
+      expect(others).toEqual([first, first]);
+    });
+
+    test('differs where a value was changed on the disk', async () => {
+      const [, , c = none()] = all;
+      await ground.quit(c);
+      await ground.damage(c, 'pear');
+      ground.start(c, voidedTicket(c, { token: 't' }), { checkAtBoot: false });
+      await answer(c);
+      const [ofA, ofB, ofC] = await hashes(0n);
+      expect(ofB).toEqual(ofA);
+      expect(ofC).toMatchObject({ revision: ofA?.revision, compactRevision: ofA?.compactRevision });
+      expect(ofC?.hash).not.toBe(ofA?.hash);
+    });
+
+    test('of a compaction differs where a value was changed on the disk', async () => {
+      // 3.4 keeps no hashes.
+      if (minorOf(ground.version) === '3.4') return;
+      const [first = none(), second = none()] = all;
+      const before = await writeAll(...Array.from({ length: 50 }, (_, number) => `later-${String(number)}`));
+      await ground.quit(second);
+      await ground.damage(second, 'apple');
+      ground.start(second, voidedTicket(second, { token: 't' }), { checkAtBoot: false });
+      await answer(second);
+      await compact(before);
+      await compact(await writeAll('last'));
+      const hash = (place: Place) => ground.etcd.hashKV(place, before);
+      expect((await hash(second)).compactRevision).toBe((await hash(first)).compactRevision);
+      expect((await hash(second)).hash).not.toBe((await hash(first)).hash);
+    });
+  });
+}
+
+function none(): never {
+  throw new Error('there is no such member');
+}
+
+const succeeds = (call: Promise<unknown>): Promise<boolean> =>
+  call.then(
+    () => true,
+    () => false,
+  );
+
+async function refused(call: Promise<unknown>): Promise<void> {
+  if (await succeeds(call)) throw new Error('it was not refused');
+}

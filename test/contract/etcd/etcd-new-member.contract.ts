@@ -1,0 +1,46 @@
+// What the operator relies on while a new member joins. Its client port is open before it serves clients.
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import type { Ground, Place } from '../../support/environments/etcd.ts';
+
+const token = 't';
+
+export function newMemberContract(name: string, prepare: () => Promise<Ground>): void {
+  describe(`a new member, ${name}`, () => {
+    jest.setTimeout(60_000);
+    let ground: Ground;
+    let a: Place;
+    let b: Place;
+
+    beforeAll(async () => {
+      ground = await prepare();
+      [a, b] = [ground.place('a'), ground.place('b')];
+      ground.start(a, { state: 'new', members: [a], token });
+      await until(async () => (await ground.etcd.members(a)).length === 1);
+      // From 3.6 on, etcd brings a new member up to date by a raft snapshot after so many entries.
+      await ground.etcd.writeEntries(a, 250);
+      await ground.etcd.addLearner(a, b.peerURL);
+    });
+
+    afterAll(() => ground.close());
+
+    const until = async (isSo: () => Promise<boolean>): Promise<void> => {
+      while (!(await isSo().catch(() => false))) await ground.pass();
+    };
+    const hasData = async () => ((await ground.etcd.progress(b))?.applied ?? 0) > 0;
+
+    test('says that it has data', async () => {
+      expect(await ground.etcd.progress(b)).toEqual({ applied: 0, isWaiting: false, isCopying: false });
+      ground.start(b, { state: 'existing', members: [a, b], token });
+      await until(hasData);
+    });
+
+    // About half of them miss their own announcement, and repeat it after seven seconds.
+    test('serves clients without another start, while the log grows', async () => {
+      await until(async () => {
+        await ground.etcd.writeEntries(a, 1);
+        return (await ground.etcd.status(b)).isLearner;
+      });
+      expect(await ground.etcd.progress(b)).toMatchObject({ isWaiting: false });
+    });
+  });
+}

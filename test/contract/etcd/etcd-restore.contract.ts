@@ -1,0 +1,223 @@
+// A snapshot of a real member comes back: through a store, the agent and etcd's own tool, into a member that starts alone.
+import { mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { compareRestored } from '../../../src/agent/restore/compare-restored.ts';
+import { fetchSnapshot, type FetchTools } from '../../../src/agent/fetch-snapshot.ts';
+import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
+import { turnOff } from '../../../src/agent/restore/turn-off.ts';
+import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
+import type { FetchTask, Manifest } from '../../../src/agent/protocol/task.ts';
+import { toHex } from '../../../src/etcd/endpoint.ts';
+import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
+import { voidedTicket } from '../../../src/etcd/ticket.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
+import { databaseFile } from '../../support/builders/databases.ts';
+import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { MemoryStore } from '../../support/fakes/memory-store.ts';
+import { runRestore } from '../../support/environments/restores.ts';
+
+const keys = 60;
+
+export function restoreContract(minor: Minor): void {
+  describe(`restores, ${minor}`, () => {
+    jest.setTimeout(90_000);
+    let ground: RealGround;
+    let tools: FetchTools;
+    const saved = new MemoryStore();
+    let manifest: Manifest;
+    let manifestName: string;
+
+    beforeAll(async () => {
+      ground = await realEtcd(minor);
+      const identities = await mkdtemp(join(tmpdir(), 'identities-'));
+      const identity = await generateX25519Identity();
+      await writeFile(join(identities, 'key.txt'), `# created today\n${identity}\n`);
+      const stopping = new AbortController().signal;
+      tools = { store: saved, identities, progress: () => undefined, stopping };
+      const old = ground.place('old');
+      ground.start(old, { state: 'new', members: [old], token: 'old' });
+      await ready(old);
+      for (let n = 0; n < 2 * keys; n += 1) await ground.write(old, `key-${n % keys}`);
+      await ground.compact(old, 50n);
+      ({ manifest, manifestName } = await take(old, [await identityToRecipient(identity)]));
+      await ground.stop(old);
+    });
+
+    afterAll(async () => {
+      await ground.close();
+      await rm(tools.identities, { recursive: true });
+    });
+
+    async function ready(place: Place): Promise<void> {
+      for (;;) {
+        const isReady = await ground.etcd.members(place).then(
+          () => true,
+          () => false,
+        );
+        if (isReady) return;
+        const words = ground.ended(place);
+        if (words !== undefined) throw new Error(words);
+        await ground.pass();
+      }
+    }
+
+    async function take(place: Place, recipients: readonly string[], store = saved) {
+      const { clusterID, memberID } = (await ground.etcd.status(place)).header;
+      const answer = await takeSnapshot(
+        {
+          kind: 'Snapshot',
+          snapshot: { namespace: 'x', name: 's', uid: crypto.randomUUID() },
+          cluster: { namespace: 'x', name: 'etcd', id: toHex(clusterID) },
+          member: { name: place.name, host: place.host, serverName: place.serverName, id: toHex(memberID) },
+          destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'x' } },
+          compression: 'Zstd',
+          recipients,
+          verify: 'Checksum',
+          ignoreAlarms: false,
+          startTime: '2026-12-18T03:00:00Z',
+          earliestTime: '2026-12-18T03:00:00Z',
+        },
+        {
+          ...tools,
+          store,
+          etcd: ground.etcd,
+          openSnapshot: snapshotOpener(),
+          now: Date.now,
+          connectMs: 0,
+          silenceMs: 20_000,
+        },
+      );
+      if (!answer.ok || answer.manifest === undefined) throw new Error(JSON.stringify(answer));
+      return { manifest: answer.manifest, manifestName: answer.manifestName ?? '' };
+    }
+
+    const taskFor = ({ name }: Place): FetchTask => ({
+      kind: 'Fetch',
+      destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'x' } },
+      cluster: { namespace: 'x', name: 'etcd' },
+      version: ground.version,
+      quota: 1 << 30,
+      acceptsAuth: false,
+      folder: join(ground.folder, `restore-${name}`),
+      dataDir: join(ground.folder, name),
+    });
+
+    /** Fetch, the tool of etcd, Finish, and a start with a ticket that cannot create a cluster. */
+    async function restore(
+      place: Place,
+      revisionJump: number,
+      { store, ...found } = { store: saved, manifest, manifestName },
+    ): Promise<void> {
+      const task = taskFor(place);
+      expect(await fetchSnapshot(task, { ...tools, store })).toEqual({ ok: true, ...found });
+      const { name, peerURL } = place;
+      const { version, folder } = task;
+      await runRestore(minor, { version, name, peerURL, folder, token: name, revisionJump });
+      const done = { ok: true, isRestored: true, ...found };
+      const last = { ...task, kind: 'Finish', auth: 'Keep' } as const;
+      expect(await finishRestore(last)).toEqual(done);
+      expect(await finishRestore(last)).toEqual(done);
+      ground.start(place, voidedTicket(place, { token: name }));
+      await ready(place);
+    }
+
+    const countKeys = async ({ host }: Place): Promise<unknown> => {
+      const body = JSON.stringify({ key: 'AA==', range_end: 'AA==', count_only: true });
+      const answer = await fetch(`http://${host}:2379/v3/kv/range`, { method: 'POST', body });
+      return Object(await answer.json()).count;
+    };
+
+    test('the restored member has all keys, with the hash of the manifest', async () => {
+      const place = ground.place('same');
+      await restore(place, 0);
+      const { hash, revision } = manifest.hashKV ?? { hash: 0, revision: '0' };
+      expect(await ground.etcd.hashKV(place, BigInt(revision))).toMatchObject({ hash });
+      expect(await countKeys(place)).toBe(String(keys));
+      expect(toHex((await ground.etcd.status(place)).header.clusterID)).not.toBe(manifest.cluster.id);
+    });
+
+    test('the peer port proves the restored data, and shows a change', async () => {
+      const place = ground.place('proven');
+      await restore(place, 0);
+      const store = new MemoryStore(saved.objects);
+      const destination = { type: 'VolumeClaim' } as const;
+      const task = { kind: 'Compare', destination, manifest: manifestName, peerURL: place.peerURL } as const;
+      const comparing = { store, stopping: tools.stopping, patienceMs: 20_000 };
+      expect(await compareRestored(task, comparing)).toEqual({ ok: true });
+      await ground.quit(place);
+      await ground.damage(place, 'key-1');
+      ground.start(place, voidedTicket(place, { token: 'proven' }));
+      await expect(compareRestored(task, comparing)).rejects.toMatchObject({ reason: 'VerificationFailed' });
+    });
+
+    test('the snapshot of a quiet cluster, which has compacted all its revisions, can be proven', async () => {
+      const [quiet, place, store] = [ground.place('quiet'), ground.place('quiet-again'), new MemoryStore()];
+      ground.start(quiet, { state: 'new', members: [quiet], token: 'quiet' });
+      await ready(quiet);
+      for (const key of ['a', 'b', 'a']) await ground.write(quiet, key);
+      await ground.etcd.compact(quiet, (await ground.etcd.status(quiet)).header.revision);
+      const taken = await take(quiet, [], store);
+      await ground.stop(quiet);
+      const { revision } = taken.manifest;
+      expect(taken.manifest.hashKV).toMatchObject({ revision, compactRevision: revision });
+      await restore(place, 0, { ...taken, store });
+      const destination = { type: 'VolumeClaim' } as const;
+      const task = { kind: 'Compare', destination, manifest: taken.manifestName, peerURL: place.peerURL } as const;
+      expect(await compareRestored(task, { store, stopping: tools.stopping, patienceMs: 20_000 })).toEqual({
+        ok: true,
+      });
+    });
+
+    test('a jump of revisions keeps all keys, and the member accepts writes', async () => {
+      const place = ground.place('jumped');
+      await restore(place, 1_000_000);
+      expect(await countKeys(place)).toBe(String(keys));
+      await ground.write(place, 'another');
+      expect((await ground.etcd.status(place)).header.revision).toBeGreaterThan(1_000_000n);
+    });
+
+    test('alarms and a downgrade of the old cluster are off, so the member accepts writes, and another one can join', async () => {
+      const place = ground.place('alarmed');
+      const { name, peerURL } = place;
+      const folder = join(ground.folder, 'restore-alarmed');
+      await mkdir(folder);
+      await writeFile(join(folder, 'snapshot.db'), databaseFile(minor));
+      await runRestore(minor, { version: ground.version, name, peerURL, folder, token: name, revisionJump: 0 });
+      await turnOff(join(folder, 'data/member/snap/db'), { auth: false });
+      await rename(join(folder, 'data'), join(ground.folder, name));
+      ground.start(place, voidedTicket(place, { token: name }));
+      await ready(place);
+      await ground.write(place, 'another');
+      const { alarms, downgradeTo } = await ground.etcd.status(place);
+      expect({ alarms, downgradeTo }).toEqual({ alarms: [], downgradeTo: undefined });
+      const joining = ground.place('joining');
+      const { member } = await ground.etcd.addLearner(place, joining.peerURL);
+      ground.start(joining, { state: 'existing', members: [place, joining], token: name });
+      while (!(await isPromoted(place, member.id))) {
+        expect(ground.ended(joining)).toBeUndefined();
+        await ground.pass();
+      }
+    });
+
+    const isPromoted = (at: Place, id: bigint): Promise<boolean> =>
+      ground.etcd.promote(at, id).then(
+        () => true,
+        () => false,
+      );
+
+    test('a restored folder without its log never starts', async () => {
+      const place = ground.place('cut');
+      const task = taskFor(place);
+      await fetchSnapshot(task, tools);
+      const { name, peerURL } = place;
+      const { version, folder } = task;
+      await runRestore(minor, { version, name, peerURL, folder, token: name, revisionJump: 0 });
+      await rm(join(folder, 'data/member/wal'), { recursive: true });
+      const last = { ...task, kind: 'Finish', auth: 'Keep' } as const;
+      await expect(finishRestore(last)).rejects.toMatchObject({ reason: 'SnapshotInterrupted' });
+    });
+  });
+}

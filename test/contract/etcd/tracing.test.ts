@@ -1,0 +1,84 @@
+/**
+ * Real members send real spans, with the variables that the operator gives them.
+ *
+ * @level full
+ * @builds etcd-3.4, etcd-3.5, etcd-3.6, etcd-3.7
+ */
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { createSecureServer, createServer } from 'node:http2';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { collectorCAVariable, tracingVariables } from '../../../src/etcd/tracing.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
+import { named, type Made } from '../../support/builders/any-certificate.ts';
+import { root, server } from '../../support/builders/company.ts';
+import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+
+jest.setTimeout(90_000);
+
+let ground: RealGround;
+afterEach(() => ground.close());
+
+/** Keeps the requests as text: protobuf has names and keys as they are. */
+async function startCollector(certificate?: Made) {
+  const listener = certificate ? createSecureServer({ cert: certificate.pem, key: certificate.key }) : createServer();
+  const heard = { text: '' };
+  listener.on('stream', (stream, headers) => {
+    const answer = async (): Promise<void> => {
+      const body = (await buffer(stream)).toString('latin1');
+      heard.text += `${headers[':path'] ?? ''} ${body}`;
+      stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
+      stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' })).end(Buffer.alloc(5));
+    };
+    answer().catch(() => undefined);
+  });
+  await once(listener.listen(0, '127.0.0.1'), 'listening');
+  const endpoint = `localhost:${String(Object(listener.address()).port)}`;
+  return { endpoint, heard, [Symbol.dispose]: () => void listener.close() };
+}
+
+/** Resolves after its first write. */
+async function tracing(endpoint: string, more: Readonly<Record<string, string>> = {}): Promise<Place> {
+  const place = ground.place('a');
+  const names = { service: 'the-cluster', instance: 'the-member' };
+  const own = tracingVariables(ground.version, { endpoint, samplingRatePerMillion: 1_000_000, ...names });
+  ground.start(place, { state: 'new', members: [place], token: 't', options: { ...own, ...more } });
+  const writes = () =>
+    ground.write(place, 'the-key').then(
+      () => true,
+      () => false,
+    );
+  while (!(await writes())) {
+    expect(ground.ended(place)).toBeUndefined();
+    await ground.pass();
+  }
+  return place;
+}
+
+describe.each<Minor>(['3.5', '3.6', '3.7'])('etcd %s', (minor) => {
+  test.each(['without', 'with'])('sends spans %s TLS, which name cluster and member, and no value', async (how) => {
+    ground = await realEtcd(minor);
+    using collector = await startCollector(
+      how === 'with' ? server({ issuer: root, extensions: [named('localhost')] }) : undefined,
+    );
+    const ca = join(ground.folder, 'ca.crt');
+    await writeFile(ca, root.pem);
+    const place = await tracing(collector.endpoint, how === 'with' ? { [collectorCAVariable]: ca } : {});
+    const { heard } = collector;
+    while (!heard.text.includes('etcdserverpb.KV/Put')) await ground.pass();
+    expect(heard.text).toContain('/opentelemetry.proto.collector.trace.v1.TraceService/Export');
+    expect(heard.text).toMatch(/service\.name.{4}the-cluster/s);
+    expect(heard.text).toMatch(/service\.instance\.id.{4}the-member/s);
+    expect(heard.text.includes('the-key')).toBe(minor === '3.7');
+    expect(heard.text).not.toContain('the value of');
+    expect(ground.said(place)).not.toMatch(/unrecognized environment variable/i);
+  });
+});
+
+test.each<Minor>(['3.4', '3.5', '3.6', '3.7'])('etcd %s serves without its collector and its CA', async (minor) => {
+  ground = await realEtcd(minor);
+  const place = ground.place('nobody');
+  await expect(tracing(`${place.host}:4317`, { [collectorCAVariable]: '/missing/ca.crt' })).resolves.toBeDefined();
+});

@@ -1,0 +1,55 @@
+/**
+ * Point-in-time recovery from the continuous backups that bc0428a2 wrote, with a real etcd.
+ *
+ * @level core
+ * @builds etcd-3.6
+ */
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import { allKeys, gateway } from '../../support/environments/gateway.ts';
+import { restoreAsPod } from '../../support/environments/recorded.ts';
+import { releasedHistory } from '../../support/released-histories.ts';
+
+jest.setTimeout(120_000);
+
+let ground: RealGround;
+beforeAll(async () => {
+  ground = await realEtcd('3.6');
+});
+afterAll(() => ground.close());
+
+async function contentsOf(place: Place) {
+  const { leases = [] }: { leases?: readonly { ID: string }[] } = await gateway(place, 'lease/leases');
+  const { users = [] } = await gateway(place, 'auth/user/list');
+  const { roles = [] } = await gateway(place, 'auth/role/list');
+  return { keys: await allKeys(place), leases: leases.map(({ ID }) => ID).sort(), users, roles };
+}
+
+test.each([
+  ['plain', 'Revision'],
+  ['plain', 'Time'],
+  ['plain', 'Newest'],
+  ['encrypted', 'Time'],
+  ['encrypted', 'Newest'],
+  ['voided', 'Revision'],
+] as const)('the %s history gives the keys, leases, users and roles of the target %s', async (name, target) => {
+  const { store, identities, middle, newest } = await releasedHistory(name);
+  const { revision, time, contents } = target === 'Newest' ? newest : middle;
+  const replay = { target, revision, time };
+  const { place, answer } = await restoreAsPod(ground, '3.6', store, { replay, identities });
+  expect(answer).toMatchObject({ ok: true, reached: { revision } });
+  expect(await contentsOf(place)).toEqual(contents);
+});
+
+test('a write behind a void marker is refused', async () => {
+  const { store, newest } = await releasedHistory('voided');
+  const replay = { target: 'Revision', revision: newest.revision } as const;
+  await expect(restoreAsPod(ground, '3.6', store, { replay })).rejects.toMatchObject({ reason: 'MomentNotCovered' });
+});
+
+test('the history of a replaced cluster names the successor', async () => {
+  const { store, newest } = await releasedHistory('replaced');
+  const { answer } = await restoreAsPod(ground, '3.6', store, { replay: { target: 'Newest' } });
+  const warning = expect.stringContaining('EtcdCluster next');
+  expect(answer).toMatchObject({ reached: { revision: newest.revision, warning } });
+});

@@ -1,0 +1,56 @@
+/**
+ * A trial replays the last hours of a history into a real etcd, and compares the hashes on the way.
+ *
+ * @level full
+ * @builds etcd-3.6
+ */
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { realEtcd, type RealGround } from '../../support/environments/etcd.ts';
+import { Recorded, restoreAsPod } from '../../support/environments/recorded.ts';
+
+jest.setTimeout(120_000);
+let ground: RealGround;
+beforeAll(async () => {
+  ground = await realEtcd('3.6');
+});
+afterAll(() => ground.close());
+
+const hourSeconds = 3600;
+
+/** Four snapshots, two hours apart, with a write behind each of the first three. A hash follows the second write. */
+async function sixHours(name: string, error: number) {
+  const source = new Recorded(ground, name);
+  await source.start();
+  const manifests = [await source.snapshot()];
+  for (const key of ['a', 'b', 'c']) {
+    await source.put(key);
+    if (key === 'b') await source.hash(error);
+    await source.segment();
+    await source.put(`${key}, again`);
+    await source.segment();
+    source.second += 2 * hourSeconds;
+    manifests.push(await source.snapshot());
+  }
+  const replay = async (hours: number) => {
+    const asked = { replay: { target: 'Newest', trialMs: hours * hourSeconds * 1000 } } as const;
+    return (await restoreAsPod(ground, '3.6', source.store, asked)).answer;
+  };
+  return { source, manifests, replay };
+}
+
+test('a trial begins with a snapshot from before its hours, or with the oldest one, and compares the hash', async () => {
+  const { manifests, replay } = await sixHours('good', 0);
+  const reached = { revision: '7', comparedRevision: '4' };
+  expect(await replay(3)).toMatchObject({ manifestName: manifests[1], reached });
+  expect(await replay(24)).toMatchObject({ manifestName: manifests[0], reached });
+});
+
+test('a trial finds a wrong hash and a damaged segment that a restore of the newest moment never reads', async () => {
+  const { source, replay } = await sixHours('bad', 1);
+  const newest = await restoreAsPod(ground, '3.6', source.store, { replay: { target: 'Newest' } });
+  expect(newest.answer).toMatchObject({ reached: { revision: '7' } });
+  await expect(replay(3)).rejects.toMatchObject({ reason: 'VerificationFailed' });
+  const segments = [...source.store.objects].filter(([name]) => name.includes('_history/') && name.endsWith('.zst'));
+  segments[5]?.[1].fill(0, 5, 9);
+  await expect(replay(3)).rejects.toMatchObject({ reason: 'SnapshotDamaged' });
+});

@@ -1,0 +1,59 @@
+/**
+ * What the real kubectl and a real kube-apiserver leave of an EtcdSnapshot that is exported and applied again.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6
+ */
+import { execFileSync } from 'node:child_process';
+import { dirname } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
+import type { EtcdSnapshot } from '../../../src/crd/schema/etcdsnapshot.ts';
+import { annotations } from '../../../src/crd/labels.ts';
+import { isSought, missingNote, originOf } from '../../../src/crd/helpers/origin.ts';
+import { binaries } from '../../../tools/build/binaries.ts';
+import { snapshots, startCrdGround, type CrdGround } from '../../support/environments/crd.ts';
+import { destination } from '../../support/loop/snapshots.ts';
+
+let ground: CrdGround;
+let program: string;
+beforeAll(async () => {
+  program = (await binaries(['kubernetes'], (line) => console.log(line)))('kubernetes', 'kubectl');
+  ground = await startCrdGround();
+}, 600_000);
+afterAll(() => ground.stop());
+
+function kubectl(args: string, input = ''): string {
+  const env = { KUBECONFIG: ground.kubeconfig, HOME: dirname(ground.kubeconfig) };
+  return execFileSync(program, args.split(' '), { env, input, encoding: 'utf8' });
+}
+
+const written = JSON.stringify({
+  apiVersion: 'etcdoperator.dev/v1alpha1',
+  kind: 'EtcdSnapshot',
+  metadata: { name: 'first', namespace: 'default' },
+  spec: { clusterName: 'etcd' },
+});
+const location = { destination, manifest: 'default/etcd/first_1a2b3c4d_20260101T000000Z.json' };
+const applied = (input: string): EtcdSnapshot => JSON.parse(kubectl('apply -o json -f -', input));
+
+let original: EtcdSnapshot;
+beforeEach(async () => {
+  await ground.clear();
+  original = applied(written);
+  await ground.api.patch(`${snapshots}/first/status`, { status: { result: 'Succeeded', location } });
+});
+
+test.each(['with', 'without'])('an export %s the note says where the data is', async (note) => {
+  const notes = note === 'with' ? { [annotations.origin]: missingNote(original, location) } : {};
+  await ground.api.patch(`${snapshots}/first`, { metadata: { annotations: notes } });
+  const exported = kubectl('get -o yaml -f -', written);
+  await ground.clear();
+  const back = applied(exported);
+  expect([back.status?.location, isSought(back, {})]).toEqual([undefined, true]);
+  expect(originOf(back)).toMatchObject({ uid: original.metadata?.uid, location });
+});
+
+test('the manifest of a person makes a new snapshot under the old name', async () => {
+  await ground.clear();
+  expect(isSought(applied(written), {})).toBe(false);
+});

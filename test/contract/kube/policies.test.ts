@@ -1,0 +1,144 @@
+/**
+ * Where policies of others accept the Pods of members, a real kube-apiserver also accepts the Pods that check new images.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6
+ */
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import { desiredPod } from '../../../src/controllers/cluster/desired/pod.ts';
+import { planCluster } from '../../../src/controllers/cluster/plan.ts';
+import { planStatus } from '../../../src/controllers/cluster/report/plan.ts';
+import { actOnCluster, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import { images } from '../../../src/controllers/cluster/rules/change/images.ts';
+import { createKube, type KubeClient } from '../../../src/kube/client.ts';
+import { pods, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
+import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
+import { eventually } from '../../support/environments/crd.ts';
+import { FakeEtcd } from '../../support/fakes/etcd.ts';
+import { isImagePod } from '../../support/fakes/images.ts';
+import { observed, withSpec } from '../../support/builders/observed.ts';
+import { rawApi } from '../../support/environments/raw-api.ts';
+import { all } from '../../support/builders/versions.ts';
+import { cluster, examplePod, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+
+type Any = Kind<KubeObject & { readonly spec?: object; readonly status?: object }>;
+const kindOf = (kind: string, plural: string, namespaced = true): Any => ({
+  apiVersion: 'v1',
+  kind,
+  plural,
+  namespaced,
+});
+const [namespaces, limitRanges] = [kindOf('Namespace', 'namespaces', false), kindOf('LimitRange', 'limitranges')];
+const quotas = kindOf('ResourceQuota', 'resourcequotas');
+
+const { namespace } = cluster;
+const memory = '256Mi';
+const spec: SpecChanges = {
+  resources: { requests: { cpu: '100m', memory }, limits: { memory } },
+  pod: { annotations: { 'container.apparmor.security.beta.kubernetes.io/etcd': 'runtime/default' } },
+};
+
+let apiserver: Apiserver;
+let kube: KubeClient;
+let actors: Actors;
+
+beforeAll(async () => {
+  apiserver = await startApiserver();
+  kube = await createKube({ kubeConfig: apiserver.kubeconfig, userAgent: 'contract' });
+  actors = { kube, etcd: new FakeEtcd(), feeders, mayWrite: () => undefined, onStep: () => undefined };
+  await kube.create(namespaces, { metadata: { name: namespace } });
+}, 600_000);
+afterAll(async () => {
+  kube.close();
+  await apiserver.stop();
+});
+/** As the operator does it, on the way over two minor versions, with a check of the data. */
+async function createImagePods(): Promise<void> {
+  const o = observed(all('3.5.35'), withSpec({ ...spec, version: '3.7.3' }));
+  const verdict = images.decide(o);
+  if (verdict?.kind !== 'act') throw new Error('no image Pods are created');
+  await actOnCluster(actors, o, verdict.steps);
+}
+
+const requests = async () =>
+  (await kube.list(pods, { namespace })).items.map((pod) => pod.spec?.containers[0]?.resources?.requests?.['memory']);
+
+test('a ResourceQuota for as many Pods as there are members refuses the Pods, and the operator learns that', async () => {
+  const hard = { pods: '0' };
+  const at = { name: 'quota', namespace };
+  const { metadata } = await kube.create(quotas, { metadata: at, spec: { hard } });
+  // Without a controller manager nobody counts.
+  const status: object = { metadata: {}, status: { hard, used: { pods: '0' } } };
+  await kube.patch(quotas, at, { metadata: {}, ...status }, 'status');
+  await expect(createImagePods()).rejects.toMatchObject({
+    code: 'Forbidden',
+    message: expect.stringContaining('exceeded quota'),
+  });
+  await kube.delete(quotas, at, metadata?.uid ?? '');
+});
+
+test('under a LimitRange with a minimum, the Pods request what a member requests, and no more', async () => {
+  const limits = [
+    { type: 'Container', min: { memory: '64Mi' } },
+    { type: 'Pod', max: { memory } },
+  ];
+  await kube.create(limitRanges, { metadata: { name: 'limits', namespace }, spec: { limits } });
+  await kube.create(pods, desiredPod(examplePod(spec)));
+  await createImagePods();
+  expect(await requests()).toEqual([memory, memory, memory, memory]);
+});
+
+/** Resolves when the policy refuses the Pod of a member with these fields. */
+async function refusePods(name: string, expression: string, such: object): Promise<void> {
+  const admission = (kind: string, plural: string): Any => ({
+    ...kindOf(kind, plural, false),
+    apiVersion: 'admissionregistration.k8s.io/v1',
+  });
+  const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['pods'] }];
+  await kube.create(admission('ValidatingAdmissionPolicy', 'validatingadmissionpolicies'), {
+    metadata: { name },
+    spec: { matchConstraints: { resourceRules }, validations: [{ expression }] },
+  });
+  await kube.create(admission('ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings'), {
+    metadata: { name },
+    spec: { policyName: name, validationActions: ['Deny'] },
+  });
+  const api = await rawApi(apiserver.kubeconfig);
+  const pod = { metadata: { name }, spec: { ...desiredPod(examplePod(spec)).spec, ...such } };
+  await eventually(() => api.create(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod), 422);
+  api.close();
+}
+
+/** Of new image Pods: whether each one tolerates a cordon and each other taint. */
+async function passTaints(): Promise<readonly unknown[]> {
+  const list = async () => (await kube.list(pods, { namespace })).items.filter(isImagePod);
+  for (const { metadata: { name = '', uid = '' } = {} } of await list())
+    await kube.delete(pods, { namespace, name }, uid);
+  await createImagePods();
+  return (await list()).map((pod) => pod.spec?.tolerations?.some(({ key, effect }) => !key && effect === 'NoSchedule'));
+}
+
+test('a policy that refuses node names accepts the Pods', async () => {
+  await refusePods('no-node-name', '!has(object.spec.nodeName)', { nodeName: 'node-a' });
+  expect(await passTaints()).toEqual([true, true, true]);
+}, 60_000);
+
+test('a policy that also refuses a toleration for all taints accepts the Pods', async () => {
+  await refusePods('named-taints', 'object.spec.tolerations.all(t, has(t.key))', {
+    tolerations: [{ operator: 'Exists' }],
+  });
+  expect(await passTaints()).toEqual([false, false, false]);
+}, 60_000);
+
+test.each<[string, SpecChanges]>([
+  ['spec.pod.priorityClassName', { pod: { priorityClassName: 'hihg' } }],
+  ['spec.pod.runtimeClassName', { pod: { runtimeClassName: 'gvisro' } }],
+  ['spec.resources', { resources: { requests: { memory: '32Mi' }, limits: { memory } } }],
+])('the advice after a refused Pod leads to %s', async (field, wrong) => {
+  const refused = kube.create(pods, desiredPod(examplePod({ ...spec, ...wrong })));
+  const message = await refused.then(String, (error: Error) => error.message);
+  const o = observed();
+  const { action } = planStatus(o, planCluster(o), { reason: 'Forbidden', message, degrades: true });
+  expect(`${message} ${action ?? ''}`).toContain(field);
+});

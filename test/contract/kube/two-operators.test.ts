@@ -1,0 +1,130 @@
+/**
+ * Two installations for all namespaces, as processes on a real kube-apiserver. The first begins when its CRDs are there. The second
+ * changes nothing, and its /readyz names the first. A third one is the previous release.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6
+ * @once
+ */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import {
+  etcdClusterCrd,
+  etcdOperationCrd,
+  etcdSnapshotCrd,
+  etcdSnapshotScheduleCrd,
+  etcdUserCrd,
+} from '../../../tools/generate/crds.ts';
+import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
+import { clusters, definitions, eventually } from '../../support/environments/crd.ts';
+import { buildEarlier } from '../../support/e2e/earlier.ts';
+import { until } from '../../support/e2e/wait.ts';
+import { freePorts } from '../../support/environments/local-etcd.ts';
+import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
+
+let server: Apiserver;
+let api: RawApi;
+const running: ChildProcess[] = [];
+const logs: (() => string)[] = [];
+
+beforeAll(async () => {
+  server = await startApiserver();
+  api = await rawApi(server.kubeconfig);
+  for (const crd of [etcdClusterCrd(), etcdOperationCrd()]) await api.create(definitions, crd);
+  await eventually(() => api.get(clusters), 200);
+  for (const name of ['one', 'two', 'three']) await api.create('/api/v1/namespaces', { metadata: { name } });
+}, 600_000);
+
+afterAll(async () => {
+  const ended = running.map((operator) => once(operator, 'close'));
+  for (const operator of running) operator.kill('SIGTERM');
+  await Promise.all(ended);
+  api.close();
+  await server.stop();
+}, 60_000);
+
+interface Operator {
+  /** Resolves when its log or /readyz has these words. */
+  readonly says: (words: string) => Promise<void>;
+  readonly log: () => string;
+}
+
+async function startOperator(namespace: string, program = 'src/main.ts'): Promise<Operator> {
+  const [port = 0] = await freePorts(1);
+  const health = `127.0.0.1:${String(port)}`;
+  const flags = [
+    `--kubeconfig=${server.kubeconfig}`,
+    `--lease-namespace=${namespace}`,
+    `--health-address=${health}`,
+    '--metrics-address=127.0.0.1:0',
+    '--debug-address=127.0.0.1:0',
+  ];
+  const operator = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', program, ...flags], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  running.push(operator);
+  let log = '';
+  operator.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
+  logs.push(() => log);
+  const page = () =>
+    fetch(`http://${health}/readyz`).then(
+      (answer) => answer.text(),
+      () => '',
+    );
+  return {
+    log: () => log,
+    async says(words) {
+      while (!`${log}${await page()}`.includes(words)) await delay(100);
+    },
+  };
+}
+
+test('the first operator takes no Lease until its CRDs fit. The second changes nothing, and names the first', async () => {
+  const first = await startOperator('one');
+  await first.says('does no work until you apply the CRDs');
+  expect((await api.get('/apis/coordination.k8s.io/v1/namespaces/one/leases/etcd-operator')).status).toBe(404);
+  for (const crd of [etcdSnapshotCrd(), etcdSnapshotScheduleCrd(), etcdUserCrd()]) await api.create(definitions, crd);
+  await first.says('"msg":"leading"');
+  await eventually(
+    () => api.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev'),
+    200,
+  );
+  const second = await startOperator('two');
+  await second.says('Another operator works in all namespaces: etcd-operator in the namespace one.');
+  const cluster = {
+    apiVersion: 'etcdoperator.dev/v1alpha1',
+    kind: 'EtcdCluster',
+    metadata: { name: 'etcd' },
+    spec: {},
+  };
+  expect((await api.create(clusters, cluster)).message).toBe('');
+  await first.says('"msg":"decided"');
+  const lease = await api.get('/apis/coordination.k8s.io/v1/namespaces/default/leases/etcdclusters.etcdoperator.dev');
+  expect(lease.object).toMatchObject({ spec: { holderIdentity: 'one/etcd-operator' } });
+  expect(second.log()).not.toContain('"msg":"decided"');
+}, 120_000);
+
+test('with the Lease in default, the previous release works beside them, and never in the same namespace', async () => {
+  const earlier = join(await buildEarlier(() => undefined, 'previous-release'), 'bundle/main.js');
+  const lease = '/apis/coordination.k8s.io/v1/namespaces/default/leases/all-namespaces.etcdoperator.dev';
+  expect((await api.patch(lease, { spec: { holderIdentity: 'three/etcd-operator' } })).message).toBe('');
+  const third = await startOperator('three', earlier);
+  await third.says('Another operator works in the namespace default: etcd-operator in the namespace one.');
+  const cluster = {
+    apiVersion: 'etcdoperator.dev/v1alpha1',
+    kind: 'EtcdCluster',
+    metadata: { name: 'etcd' },
+    spec: {},
+  };
+  await api.create(clusters.replace('default', 'two'), cluster);
+  const saying = (pattern: RegExp) => logs.filter((log) => pattern.test(log())).length;
+  const inTwo = /"two\/etcd".*"msg":"decided"/;
+  await until('one to decide, and two to leave the namespace to it', () => {
+    const counts = [saying(inTwo), saying(/Another operator works in the namespace two/)];
+    return Promise.resolve(counts[0] === 0 || counts[1] !== 2 ? { seen: counts.join() } : { is: true });
+  });
+  expect([saying(/"default\/etcd".*"msg":"decided"/), saying(inTwo)]).toEqual([1, 1]);
+}, 600_000);

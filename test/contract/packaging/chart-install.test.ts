@@ -1,0 +1,107 @@
+/**
+ * The chart's life on a real kube-apiserver: installed, upgraded, uninstalled, and never taking a cluster with it.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6, helm
+ * @once
+ */
+import { execFile } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { binaries, type Binaries } from '../../../tools/build/binaries.ts';
+import { startApiserver, type Apiserver } from '../../support/environments/apiserver.ts';
+import { clusters, definition, definitions, eventually } from '../../support/environments/crd.ts';
+import { image } from '../../support/install-objects.ts';
+import { rawApi, type RawApi } from '../../support/environments/raw-api.ts';
+
+const chart = fileURLToPath(new URL('../../../charts/etcd-operator', import.meta.url));
+const manifests = fileURLToPath(new URL('../../../manifests', import.meta.url));
+const namespace = 'etcd-operator-system';
+const deployment = `/apis/apps/v1/namespaces/${namespace}/deployments/etcd-operator`;
+
+let server: Apiserver;
+let api: RawApi;
+let programs: Binaries;
+
+beforeAll(async () => {
+  programs = await binaries(['helm', 'kubernetes'], (line) => console.log(line));
+  server = await startApiserver();
+  api = await rawApi(server.kubeconfig);
+}, 600_000);
+afterAll(async () => {
+  api.close();
+  await server.stop();
+});
+
+async function helm(...args: readonly string[]): Promise<string> {
+  return helmIn(namespace, ...args);
+}
+
+async function helmIn(place: string, ...args: readonly string[]): Promise<string> {
+  const all = [...args, '--namespace', place, '--kubeconfig', server.kubeconfig];
+  const { stdout } = await promisify(execFile)(programs('helm', 'helm'), all, { timeout: 60_000 });
+  return stdout;
+}
+
+const shared = [
+  ...['etcd-operator-view', 'etcd-operator-edit', 'etcd-operator-admin'].map(
+    (name) => `/apis/rbac.authorization.k8s.io/v1/clusterroles/${name}`,
+  ),
+  ...['validatingadmissionpolicies', 'validatingadmissionpolicybindings'].map(
+    (plural) => `/apis/admissionregistration.k8s.io/v1/${plural}/etcd-operator-deletion-protection`,
+  ),
+  ...readdirSync(`${manifests}/crd`)
+    .filter((file) => file.startsWith('etcd'))
+    .map((file) => `${definitions}/${file.replace('.yaml', '')}.etcdoperator.dev`),
+];
+
+const releaseOf = async (path: string): Promise<unknown> => {
+  const { object } = await api.get(path);
+  const { metadata }: { metadata?: { annotations?: Record<string, string> } } = JSON.parse(JSON.stringify(object));
+  return metadata?.annotations?.['meta.helm.sh/release-name'];
+};
+
+test('is installed, upgraded and uninstalled. Clusters, their protection and the roles of users stay', async () => {
+  const notes = await helm('install', 'etcd-operator', chart, '--create-namespace', ...image);
+  expect(notes).toContain('kubectl apply -f -');
+  expect((await eventually(() => api.get(clusters), 200)).status).toBe(200);
+  const sample = { apiVersion: 'etcdoperator.dev/v1alpha1', kind: 'EtcdCluster', metadata: { name: 'etcd' }, spec: {} };
+  expect((await api.create(clusters, sample)).status).toBe(201);
+
+  await helm('upgrade', 'etcd-operator', chart, '--set', 'replicas=1', ...image);
+  expect((await api.get(deployment)).object).toMatchObject({ spec: { replicas: 1 } });
+
+  await helm('uninstall', 'etcd-operator');
+  expect((await api.get(deployment)).status).toBe(404);
+  expect((await api.get(`${clusters}/etcd`)).status).toBe(200);
+  for (const path of shared) expect([path, (await api.get(path)).status]).toEqual([path, 200]);
+}, 120_000);
+
+test('is installed again under another name and namespace, twice, and says how to take over what is shared', async () => {
+  const notes = await helmIn('elsewhere', 'install', 'second', chart, '--create-namespace', ...image);
+  expect(notes).toContain('Another installation has created the CRDs');
+  await helmIn('third', 'install', 'second', chart, '--create-namespace', ...image);
+  expect(await releaseOf(definition)).toBe('etcd-operator');
+
+  // The commands of the notes, as a user copies them.
+  const commands = notes.slice(notes.indexOf('  SHARED=')).split('\n\n')[0] ?? '';
+  const kubectl = `kubectl() { ${programs('kubernetes', 'kubectl')} --kubeconfig ${server.kubeconfig} "$@"; }`;
+  await promisify(execFile)('bash', ['-ec', `${kubectl}\n${commands}`], { timeout: 60_000 });
+  expect(await helmIn('elsewhere', 'upgrade', 'second', chart, ...image)).not.toContain('Another installation');
+  for (const path of shared) expect([path, await releaseOf(path)]).toEqual([path, 'second']);
+
+  await helmIn('elsewhere', 'uninstall', 'second');
+  for (const path of shared) expect([path, (await api.get(path)).status]).toEqual([path, 200]);
+}, 120_000);
+
+test('takes over what kubectl has installed', async () => {
+  const apply = ['apply', '--server-side', '--force-conflicts', '-k', manifests, '--kubeconfig', server.kubeconfig];
+  await promisify(execFile)(programs('kubernetes', 'kubectl'), apply);
+  await expect(helm('install', 'etcd-operator', chart, ...image)).rejects.toThrow('cannot be imported');
+  await helm('install', 'etcd-operator', chart, '--take-ownership', ...image);
+  expect((await api.get(deployment)).object).toMatchObject({
+    spec: { template: { spec: { containers: [{ image: 'registry.example.com/etcd-operator:0.1.0' }] } } },
+  });
+}, 120_000);

@@ -1,0 +1,176 @@
+/**
+ * What `kubectl etcdc connect` prints really works: each form writes a key to a real etcd, with Secrets from a real kube-apiserver.
+ *
+ * @level full
+ * @builds kubernetes, etcd-3.6, writer
+ * @once
+ */
+import { execFile } from 'node:child_process';
+import { cp, mkdtemp, readdir, symlink, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import type { V1PodSpec } from '@kubernetes/client-node';
+import { parse } from 'yaml';
+import { catalog } from '../../../tools/build/catalog.mjs';
+import { pinnedPackages } from '../../../tools/build/pinned-packages.ts';
+import { answerOf, start } from '../../support/tenants/answer.ts';
+import { rootPassword, startPlainEtcd, type PlainEtcd, type Transport } from '../../support/tenants/plain-etcd.ts';
+import { startPluginGround, type PluginGround } from '../../support/tenants/plugin-ground.ts';
+
+let ground: PluginGround;
+beforeAll(async () => {
+  ground = await startPluginGround();
+}, 600_000);
+afterAll(() => ground.stop());
+
+const odd = { user: `it's "$(touch x)" \`id\` $$:\u001B[2J!\\`, password: ` $(a) 'b':\n`, prefix: '/app/' };
+const plain = { user: 'app', password: 'password-of-app', prefix: '/app/' };
+
+interface Case {
+  readonly transport: Transport;
+  /** Of the EtcdCluster. */
+  readonly auth?: object;
+  /** Of the EtcdUser. With it, the plugin and the forms have no right outside of its namespace. */
+  readonly login?: 'Certificate' | 'Password';
+  readonly options?: readonly string[];
+}
+
+const withCertificates = 'https with certificates';
+const ofOdd = { users: [{ name: odd.user, passwordSecret: { name: 'logins', key: 'odd.txt' } }] };
+
+const cases: Readonly<Record<string, Case>> = {
+  http: { transport: 'http' },
+  'https without certificates': { transport: 'https' },
+  'https with certificates': { transport: withCertificates },
+  'a user with a certificate': { transport: withCertificates, auth: { users: [{ name: 'app', certificate: true }] } },
+  'a user with an odd name and password': { transport: withCertificates, auth: ofOdd },
+  root: {
+    transport: withCertificates,
+    auth: { ...ofOdd, rootPasswordSecret: { name: 'logins' } },
+    options: ['--user=root'],
+  },
+  'an EtcdUser with a certificate': { transport: withCertificates, login: 'Certificate' },
+  'an EtcdUser with a password': { transport: withCertificates, login: 'Password' },
+  'an EtcdUser with a password alone': { transport: 'https', login: 'Password' },
+};
+
+/** By the name of the Secret. */
+type Secrets = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+async function secretsOf(etcd: PlainEtcd, { transport, login }: Case): Promise<Secrets> {
+  const files = await etcd.filesOf(login === 'Certificate' ? plain.user : 'client');
+  const password = login === 'Password' ? { password: plain.password } : {};
+  const own = transport === 'https' ? { 'ca.crt': files['ca.crt'] } : files;
+  return {
+    'etcd-client-tls': files,
+    'etcd-user-app': await etcd.filesOf(plain.user),
+    logins: { 'odd.txt': odd.password, password: rootPassword },
+    'app-etcd': { endpoints: etcd.url, username: plain.user, ...own, ...password },
+  };
+}
+
+async function createObjects(namespace: string, endpoint: string, { transport, auth, login }: Case): Promise<void> {
+  if (login !== undefined) {
+    const certificate = transport === 'https' ? {} : { certificateExpiryTime: '2036-01-01T00:00:00Z' };
+    const status = { login, binding: { name: 'app-etcd' }, ...certificate };
+    return ground.put('EtcdUser', `${namespace}/app`, { cluster: { name: 'etcd', namespace: 'platform' } }, status);
+  }
+  const client = { mode: 'Require', requireCertificate: transport === withCertificates };
+  const users = auth === undefined ? {} : { auth: { enabled: true, ...auth } };
+  const spec = transport === 'http' ? {} : { tls: { client }, ...users };
+  return ground.put('EtcdCluster', `${namespace}/etcd`, spec, { endpoint });
+}
+
+/** What the kubelet makes of this part of a Pod. */
+async function environmentOf(form: string, secrets: Secrets, folder: string): Promise<NodeJS.ProcessEnv> {
+  const { containers, volumes = [] }: V1PodSpec = parse(form);
+  const { env = [], volumeMounts: [mount] = [] } = containers[0] ?? {};
+  for (const [key, text] of Object.entries(secrets[volumes[0]?.secret?.secretName ?? ''] ?? {}))
+    await writeFile(join(folder, key), text);
+  const values = env.map(({ name, value = '', valueFrom: { secretKeyRef: place } = {} }) => [
+    name,
+    place === undefined
+      ? value.replaceAll('$$', '$').replace(mount?.mountPath ?? '\0', folder)
+      : secrets[place.name ?? '']?.[place.key],
+  ]);
+  return Object.fromEntries(values);
+}
+
+const goMain = `
+func main() {
+	client, err := connect()
+	if err == nil {
+		_, err = client.Put(context.Background(), "/app/go", "1")
+	}
+	if err != nil {
+		panic(err)
+	}
+}`;
+
+/** Go has compiled the same packages with these flags for the writer. */
+const asTheWriter = ['-trimpath', '-buildvcs=false', '-gcflags=all=-dwarf=false', '-ldflags=-s -w'];
+
+async function built(form: string, folder: string): Promise<string> {
+  for (const file of ['go.mod', 'go.sum']) await cp(join(catalog.writer.folder, file), join(folder, file));
+  await writeFile(join(folder, 'main.go'), `package main\n\nimport "context"\n${form}${goMain}\n`);
+  const env = { ...process.env, CGO_ENABLED: '0' };
+  await promisify(execFile)('go', ['build', ...asTheWriter, '-o', 'app', '.'], { cwd: folder, env });
+  return join(folder, 'app');
+}
+
+describe.each(Object.entries(cases).map(([title, each], n) => [title, each, `case-${String(n)}`] as const))(
+  '%s',
+  (_, each, namespace) => {
+    let etcd: PlainEtcd;
+    let secrets: Secrets;
+    let kubeconfig: string;
+    beforeAll(async () => {
+      etcd = await startPlainEtcd('3.6', each.transport);
+      if ((each.auth ?? each.login) !== undefined) await etcd.addUsers([plain, odd]);
+      secrets = await secretsOf(etcd, each);
+      await ground.createNamespace(namespace, secrets);
+      await createObjects(namespace, etcd.url, each);
+      const kind = each.login === undefined ? 'etcdclusters' : 'etcdusers';
+      kubeconfig = await ground.readerOf(namespace, [kind, 'secrets']);
+    }, 120_000);
+    afterAll(async () => etcd[Symbol.asyncDispose]());
+
+    const printed = (...options: readonly string[]) => {
+      const name = each.login === undefined ? 'etcd' : 'app';
+      const place = ['-n', namespace, `--kubeconfig=${kubeconfig}`];
+      return ground.etcdc('connect', name, ...place, ...(each.options ?? []), ...options);
+    };
+
+    test('the text has the address, and nothing that is secret', async () => {
+      const text = await printed();
+      expect(text).toContain(
+        `Address: ${each.login === undefined ? etcd.url : 'https://etcd-client.platform.svc:2379'}`,
+      );
+      expect([plain.password, '$(a)', rootPassword, 'BEGIN', '\u001B'].filter((x) => text.includes(x))).toEqual([]);
+    }, 60_000);
+
+    test('etcdctl writes, and leaves neither a file nor a variable', async () => {
+      const folder = await mkdtemp(join(etcd.folder, 'shell-'));
+      const script = `${await printed('--only=etcdctl')}\nctl put /app/shell "a b"; echo "$ETCDCTL_PASSWORD"`;
+      const env = { PATH: `${dirname(etcd.etcdctlPath)}:${ground.path}`, TMPDIR: folder, HOME: etcd.folder };
+      expect(await answerOf(start('bash', ['-c', script], env, folder))).toBe('OK');
+      expect(await readdir(folder)).toEqual([]);
+    }, 60_000);
+
+    test('in the environment, etcdctl, Node and Go write', async () => {
+      const folder = await mkdtemp(join(etcd.folder, 'pod-'));
+      const env = await environmentOf(await printed('--only=env'), secrets, folder);
+      const run = (program: string, ...args: readonly string[]) => answerOf(start(program, args, env, folder));
+      await symlink(await pinnedPackages('etcd3'), join(folder, 'node_modules'));
+      const script = `${await printed('--only=node')}await client.put('/app/node').value('1');\nclient.close();`;
+      await writeFile(join(folder, 'app.mjs'), script);
+      expect(await run(process.execPath, 'app.mjs')).toBe('');
+      expect(await run(await built(await printed('--only=go'), folder))).toBe('');
+      expect((await run(etcd.etcdctlPath, 'get', '/app/g', '/app/o', '--keys-only')).split(/\n+/)).toEqual([
+        '/app/go',
+        '/app/node',
+      ]);
+    }, 600_000);
+  },
+);

@@ -1,0 +1,98 @@
+/**
+ * `kubectl etcdc move-in` and `switch` with a real kube-apiserver: the CRD accepts each manifest, and the printed commands work.
+ *
+ * @level full
+ * @builds kubernetes, etcd-3.6
+ * @once
+ */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { parse } from 'yaml';
+import { apiVersion } from '../../../src/crd/kinds.ts';
+import { problems } from '../../../src/crd/validate.ts';
+import { authority, installation, password, shapes, type Shape } from '../../support/move-in/installations.ts';
+import { startPluginGround, type PluginGround } from '../../support/tenants/plugin-ground.ts';
+
+let ground: PluginGround;
+
+async function create(path: string, object: object) {
+  const answer = await ground.api.create(`${path}?fieldValidation=Strict`, object);
+  expect(answer.message).toBe('');
+  return answer.object;
+}
+
+async function install(namespace: string, shape: Shape): Promise<void> {
+  const { set, services, held } = installation(shape);
+  await ground.createNamespace(namespace);
+  await create(`/apis/apps/v1/namespaces/${namespace}/statefulsets`, {
+    ...set,
+    metadata: { ...set.metadata, namespace },
+  });
+  for (const service of services) await create(`/api/v1/namespaces/${namespace}/services`, service);
+  for (const { kind, name, annotations, data } of held) {
+    const content = kind === 'Secret' ? { stringData: data } : { data };
+    await create(`/api/v1/namespaces/${namespace}/${kind.toLowerCase()}s`, {
+      metadata: { name, annotations },
+      ...content,
+    });
+  }
+}
+
+beforeAll(async () => {
+  ground = await startPluginGround();
+  for (const [name, shape] of Object.entries<Shape>(shapes)) await install(name, shape);
+}, 600_000);
+afterAll(() => ground.stop());
+
+const all = (namespace: string, plural: string) => `/apis/${apiVersion}/namespaces/${namespace}/${plural}`;
+
+test.each(Object.keys(shapes))('Kubernetes and the operator accept the manifest for %s', async (name) => {
+  const text = await ground.etcdc('move-in', 'sts/etcd', '-n', name);
+  expect(text).not.toContain(password);
+  expect((await ground.api.get(all(name, 'etcdclusters'))).object['items']).toEqual([]);
+  const { spec } = await create(all(name, 'etcdclusters'), parse(text));
+  expect(problems(Object(spec))).toEqual([]);
+});
+
+test('the printed command makes the Secret of the feeder from Secrets with other keys', async () => {
+  const [, command = ''] =
+    /`(kubectl .* create secret .*)`/.exec(await ground.etcdc('move-in', 'etcd', '-n', 'druid')) ?? [];
+  const env = { PATH: ground.path, KUBECONFIG: join(ground.folder, 'kubeconfig'), HOME: ground.folder };
+  await promisify(execFile)('bash', ['-c', command], { env });
+  const dataOf = async (name: string) =>
+    Object((await ground.api.get(`/api/v1/namespaces/druid/secrets/${name}`)).object['data']);
+  expect(await dataOf('etcd-new-source')).toEqual({ 'ca.crt': btoa(authority.pem), ...(await dataOf('etcd-client')) });
+});
+
+test.each([
+  [['absent'], 'There is no StatefulSet absent'],
+  [['etcd', '--name=etcd'], 'Choose another name'],
+  [['etcd', '--name=Store'], 'lower case letters'],
+])('move-in %j says what is wrong', async (words, says) => {
+  await expect(ground.etcdc('move-in', ...words, '-n', 'bitnami')).rejects.toThrow(says);
+});
+
+test('switch creates the operation only for a copy that is ready', async () => {
+  const spec = { standby: { endpoints: { urls: ['http://old:2379'] } } };
+  const condition = {
+    type: 'ReadyToSwitch',
+    reason: 'Any',
+    message: 'A name is missing.',
+    lastTransitionTime: '2026-01-01T00:00:00Z',
+  };
+  const status = (is: string) => ({
+    clusterID: 'cafe',
+    standby: { phase: 'Following' },
+    conditions: [{ ...condition, status: is }],
+  });
+  await ground.put('EtcdCluster', 'default/plain', {});
+  await ground.put('EtcdCluster', 'default/early', spec, status('False'));
+  await ground.put('EtcdCluster', 'default/ready', spec, status('True'));
+  await expect(ground.etcdc('switch', 'plain')).rejects.toThrow('is no copy');
+  await expect(ground.etcdc('switch', 'early')).rejects.toThrow('not ready to switch. A name is missing.');
+  expect(await ground.etcdc('switch', 'ready')).toContain('kubectl etcdc status ready -n default -w');
+  const { items } = (await ground.api.get(all('default', 'etcdoperations'))).object;
+  expect(items).toMatchObject([{ spec: { type: 'Switch', clusterName: 'ready', clusterID: 'cafe' } }]);
+});

@@ -1,0 +1,92 @@
+/**
+ * Text of tenants that a real kube-apiserver accepts, on its way through the plugin to the real kubectl and the terminal.
+ *
+ * @level core
+ * @builds kubernetes, etcd-3.6
+ * @once
+ */
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { namespaceLease } from '../../../src/kube/sharding/namespace-leases.ts';
+import { yamlComment, yamlDocument, yamlString } from '../../../src/plugin/yaml.ts';
+import { installation } from '../../support/move-in/installations.ts';
+import { startPluginGround, type PluginGround } from '../../support/tenants/plugin-ground.ts';
+import { controlCharacter } from '../../support/builders/untrusted-text.ts';
+import { yamlPairs as pairs, yamlTexts } from '../../support/builders/yaml-texts.ts';
+
+let ground: PluginGround;
+let kubeconfig: string;
+
+const text = 'a\u001B[31m\u009B\u202E\nFORGED';
+const time = '2026-01-01T00:00:00Z';
+
+async function create(path: string, object: object): Promise<void> {
+  expect((await ground.api.create(path, object)).message).toBe('');
+}
+
+beforeAll(async () => {
+  ground = await startPluginGround();
+  await ground.createNamespace('shop');
+  kubeconfig = await ground.readerOf('shop', ['configmaps']);
+  const plan = { kind: 'Wait', reason: 'WaitingForSnapshot', message: text, sinceTime: time };
+  const conditions = [
+    { type: 'Available', status: 'False', reason: 'NoQuorum', message: text, lastTransitionTime: time },
+  ];
+  await ground.put('EtcdCluster', 'shop/etcd', {}, { observedGeneration: 1, plan, conditions });
+  await ground.put('EtcdUser', 'shop/api', { cluster: { name: 'etcd' } }, { observedGeneration: 1, username: text });
+}, 600_000);
+afterAll(() => ground.stop());
+
+/** The objects that kubectl finds in this YAML. */
+function readByKubectl(input: string): readonly Record<string, unknown>[] {
+  const args = [`--kubeconfig=${kubeconfig}`, 'annotate', '--local', '--filename=-', 'read=yes', '--output=json'];
+  const env = { PATH: ground.path, HOME: ground.folder };
+  const output = execFileSync('kubectl', args, { input, env, encoding: 'utf8', maxBuffer: 2 ** 26 });
+  return output.split(/^(?=\{)/m).map((object) => JSON.parse(object));
+}
+
+test('kubectl reads comments as comments, and keys and values as they are', () => {
+  const object = { apiVersion: 'example.com/v1', kind: 'Texts', metadata: { name: 'a' } };
+  const strings = `strings: [${yamlTexts.map(yamlString).join(', ')}]\n`;
+  const read = readByKubectl(`${yamlComment(yamlTexts)}${yamlDocument({ ...object, pairs })}${strings}`);
+  expect(read.map((each) => [each['pairs'], each['strings']])).toEqual([[pairs, yamlTexts]]);
+});
+
+test('the owner of a StatefulSet adds no object to the manifest of move-in', async () => {
+  const marker = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'marker' } });
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'A', uid: '1', name: `a\u0085${marker}\u0085---\u0085#` }];
+  const { set } = installation({ container: {} });
+  await create('/apis/apps/v1/namespaces/shop/statefulsets', {
+    ...set,
+    metadata: { ...set.metadata, ownerReferences },
+  });
+  // The comment follows once more, from standard error.
+  const printed = await ground.etcdc('move-in', 'etcd', '--namespace=shop');
+  expect(readByKubectl(printed).map(({ kind }) => kind)).toEqual(['EtcdCluster']);
+});
+
+test('the holder of a Lease is no option of kubectl', async () => {
+  await ground.createNamespace('blog');
+  await ground.put('EtcdCluster', 'blog/etcd', {});
+  const lease = { metadata: { name: namespaceLease }, spec: { holderIdentity: 'x/--help' } };
+  await create('/apis/coordination.k8s.io/v1/namespaces/blog/leases', lease);
+  await expect(ground.etcdc('status', '-A')).resolves.toMatch(/^blog\/etcd .*\nshop\/etcd /);
+});
+
+test('a status has no effect on the terminal', async () => {
+  const output = await ground.etcdc('status', 'etcd', '--namespace=shop');
+  expect(output).toContain(String.raw`a\u{1b}[31m`);
+  expect(output).not.toMatch(controlCharacter);
+});
+
+test('the files of a report have no effect on the terminal, and JSON keeps its data', async () => {
+  await ground.etcdc('report', 'etcd', '--namespace=shop');
+  execFileSync('tar', ['-xzf', 'etcdc-report-etcd.tgz'], { cwd: ground.folder });
+  const read = (file: string) => readFileSync(join(ground.folder, 'etcdc-report-etcd', file), 'utf8');
+  const files = readdirSync(join(ground.folder, 'etcdc-report-etcd')).filter((file) => !file.endsWith('.yaml'));
+  expect(files.filter((file) => controlCharacter.test(read(file)))).toEqual([]);
+  expect(read('status.txt')).not.toMatch(/^FORGED/m);
+  expect(JSON.parse(read('etcdusers.json')).items[0].status.username).toBe(text);
+});

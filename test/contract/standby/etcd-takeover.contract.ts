@@ -1,0 +1,307 @@
+// One feeder leads three members, and hands them over. A new minor of etcd must pass this.
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { emptyEntry, removalOf, type Content } from '../../../src/agent/replay/entries.ts';
+import type { Feeder } from '../../../src/agent/replay/feeder.ts';
+import { encode, PeerPort } from '../../../src/agent/replay/peer-port.ts';
+import { finishTakeover } from '../../../src/agent/replay/takeover.ts';
+import type { DataHash } from '../../../src/etcd/etcd.ts';
+import { MessageType } from '../../../src/etcd/gen/raft_pb.ts';
+import { Auth } from '../../../src/etcd/gen/rpc_pb.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
+import { realEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
+import {
+  authority,
+  entry,
+  eventually,
+  fedCopy,
+  peerName,
+  put,
+  snapshotOf,
+  type FedCopy,
+} from '../../support/environments/fed-copy.ts';
+import { allKeys, base64, gateway } from '../../support/environments/gateway.ts';
+
+let ground: RealGround;
+
+/** Resolves when these members have this revision and one hash. */
+async function expectEqual(members: readonly Place[], revision: bigint): Promise<void> {
+  const hashes: DataHash[] = [];
+  for (const at of members) {
+    await eventually(ground, async () => (await ground.etcd.status(at)).header.revision >= revision);
+    hashes.push(await ground.etcd.hashKV(at, 0n));
+  }
+  expect(hashes).toEqual(members.map(() => ({ ...hashes[0], revision })));
+}
+
+/** `revision`: the last one that was fed. */
+async function expectOwnCluster(copy: FedCopy, revision: bigint, running = copy.members): Promise<void> {
+  const at = copy.member(0);
+  await eventually(ground, () => finishTakeover(copy.call(at, 2_000), copy.ownURLs));
+  const listed = (await ground.etcd.members(at)).map(({ name }) => name);
+  expect(listed.toSorted()).toEqual(copy.members.map(({ name }) => name));
+  await ground.write(at, 'afterwards');
+  await expectEqual(running, revision + 1n);
+}
+
+/** A feeder has fed revision 3, and is gone. The result sends what that feeder could have sent last. */
+async function afterFeeder(copy: FedCopy) {
+  {
+    using feeder = await copy.open(1);
+    await feeder.lead();
+    await feeder.feed([put('fed')]);
+    await expectEqual(copy.members, 3n);
+  }
+  const { raftIndex: index, header } = await ground.etcd.status(copy.member(0));
+  const heard = new Set<bigint>();
+  using port = new PeerPort(copy, ({ from }) => heard.add(from).has(from));
+  await port.listen();
+  await eventually(ground, () => heard.size === copy.members.length);
+  const { members } = await port.members(copy.member(0).peerURL);
+  const idAt = (url = '') => members.find(({ peerURLs }) => peerURLs.includes(url))?.id ?? 0n;
+  const term = header.raftTerm;
+  async function send(to: readonly number[], contents: readonly Content[], committed = 0): Promise<void> {
+    const entries = contents.map((content, at) => ({ ...content, term, index: index + BigInt(at + 1) }));
+    const from = idAt(copy.ownURLs[0]);
+    const message = { type: MessageType.MSG_APP, from, term, index, logTerm: term, entries };
+    for (const { peerURL } of to.map(copy.member))
+      expect(await port.send(peerURL, { ...message, to: idAt(peerURL), commit: index + BigInt(committed) })).toBe(204);
+  }
+  return { send, removals: copy.ownURLs.map((url) => removalOf(idAt(url))) };
+}
+
+/** As the task does after a restart: both ways end in the takeover. */
+async function leadsAgain(feeder: Feeder): Promise<boolean> {
+  const ended = await feeder.lead().catch((error: unknown) => error);
+  if (ended !== undefined) expect(ended).toMatchObject({ why: 'TakenOver' });
+  await feeder.takeOver();
+  return ended === undefined;
+}
+
+export function takeoverContract(minor: Minor): void {
+  describe(`the feeder of three members, ${minor}`, () => {
+    jest.setTimeout(150_000);
+    let source: Place;
+    /** Has revision 2. */
+    let snapshot: Buffer;
+    let copies = 0;
+    const restored = (more: Partial<Parameters<typeof fedCopy>[2]> = {}) =>
+      fedCopy(ground, minor, { name: `copy${(copies += 1)}`, size: 3, snapshot, ...more });
+
+    beforeAll(async () => {
+      ground = await realEtcd(minor);
+      source = ground.place('source');
+      ground.start(source, { state: 'new', members: [source], token: 'source' });
+      await eventually(ground, () => ground.write(source, 'first'));
+      snapshot = await snapshotOf(source);
+    });
+    afterAll(() => ground.close());
+
+    test('over TLS, the members get the hash of the source, and a lease ends only after the takeover', async () => {
+      await using copy = await restored({ issue: await authority('peers') });
+      {
+        using feeder = await copy.open(1);
+        await feeder.lead();
+        const keys = Array.from({ length: 30 }, (_, n) => `key-${n % 7}`);
+        for (const key of keys) await gateway(source, 'kv/put', { key: base64(key), value: base64(key) });
+        await feeder.feed(keys.map((key) => put(key)));
+        await expectEqual([source, ...copy.members], 32n);
+        await feeder.feed([entry({ leaseGrant: { ID: 7n, TTL: 2n } }), put('leased', 'x', 7n)]);
+        // Neither a write nor a linearizable read. Both wait for longer than the lease lasts.
+        const write = gateway(copy.member(1), 'kv/put', { key: base64('client') });
+        await expect(copy.call(copy.member(2), 3_000).catchUp()).rejects.toThrow();
+        await expect(write).rejects.toThrow();
+        await expectEqual(copy.members, 33n);
+        expect(feeder.silent).toEqual([]);
+        await feeder.takeOver();
+      }
+      await eventually(ground, async () => (await allKeys(copy.member(1))).length === 8);
+      await expectOwnCluster(copy, 34n);
+    });
+
+    test('a peer needs the CA and the name of peers', async () => {
+      const issue = await authority('peers');
+      await using copy = await restored({ size: 1, issue });
+      using _ = await copy.open(1);
+      const own = await issue('other', ['other.example']);
+      const foreign = { ...(await (await authority('other'))('other', [peerName])), authorities: own.authorities };
+      const answers = [];
+      for (const identity of [own, foreign, await issue('peer', [peerName])]) {
+        using port = new PeerPort({ ownURLs: [], tls: { identity: async () => identity, peerName } }, () => true);
+        answers.push(await port.send(copy.ownURLs[0] ?? '', {}).catch(() => 'no connection'));
+      }
+      expect(answers).toEqual([401, 'no connection', 204]);
+    });
+
+    test('an append at the port of a vote does not stop the feeder while the members have all votes', async () => {
+      await using copy = await restored({ size: 1 });
+      using feeder = await copy.open(1);
+      await feeder.lead();
+      const { header } = await ground.etcd.status(copy.member(0));
+      const body = Buffer.from(
+        encode({ type: MessageType.MSG_APP, from: header.memberID, term: header.raftTerm + 1n }),
+      );
+      const headers = { 'x-etcd-cluster-id': header.clusterID.toString(16) };
+      expect((await fetch(`${copy.ownURLs[0]}/raft`, { method: 'POST', body, headers })).status).toBe(204);
+      expect(feeder.ended).toBeUndefined();
+      await feeder.feed([put('a')]);
+      await feeder.takeOver();
+      await expectOwnCluster(copy, 3n);
+    });
+
+    test('nothing is committed while one member is away, and nothing is lost or doubled by kills', async () => {
+      await using copy = await restored();
+      const [first, second, third] = [copy.member(0), copy.member(1), copy.member(2)];
+      {
+        using feeder = await copy.open(1);
+        await feeder.lead();
+        await expectEqual(copy.members, 2n);
+        await ground.stop(third);
+        const fed = feeder.feed([put('a'), put('b')]);
+        await eventually(ground, () => feeder.silent.length === 1);
+        expect(feeder.silent).toMatchObject([{ peerURL: third.peerURL, error: expect.stringMatching(/ECONN/) }]);
+        await expectEqual([first, second], 2n);
+        copy.start(third);
+        await fed;
+        await expectEqual(copy.members, 4n);
+        // Two members get these, and the next feeder replaces them.
+        await ground.stop(first);
+        feeder.feed([put('lost'), put('lost too'), put('and lost')]).catch(() => undefined);
+        await eventually(ground, () => feeder.silent.length === 1);
+      }
+      await ground.stop(second);
+      for (const at of [first, second]) copy.start(at);
+      using feeder = await copy.open(2);
+      await feeder.lead();
+      await feeder.feed([put('c')]);
+      await expectEqual(copy.members, 5n);
+      // The others take over without a member that fails now.
+      await ground.stop(third);
+      await feeder.takeOver();
+      await expectOwnCluster(copy, 5n, [first, second]);
+      copy.start(third);
+      await expectEqual(copy.members, 6n);
+    });
+
+    test('a feeder with a higher number replaces one that still runs, and never the other way round', async () => {
+      await using copy = await restored();
+      const moved = { listenHost: ground.place('old Pod').host };
+      const { send } = await afterFeeder(copy);
+      const heartbeats = setInterval(() => void send([0, 1, 2], []).catch(() => undefined), 100);
+      try {
+        using feeder = await copy.open(5);
+        await feeder.lead();
+        await send([0, 1, 2], [emptyEntry], 1);
+        await feeder.feed([put('a')]);
+        await expectEqual(copy.members, 4n);
+        // This one hears nobody, and so disturbs nobody.
+        using deaf = await copy.open(6, { ...moved, patienceMs: 1_000 });
+        await expect(deaf.lead()).rejects.toMatchObject({ why: 'Silent' });
+      } finally {
+        clearInterval(heartbeats);
+      }
+      using late = await copy.open(4);
+      await expect(late.lead()).rejects.toMatchObject({ why: 'Replaced' });
+    });
+
+    test('a member that was restored again alone is refused, by the feeder that runs and by the next', async () => {
+      await using copy = await restored();
+      const again = async (token?: string) => {
+        await ground.stop(copy.member(1));
+        await copy.restore(copy.member(1), token);
+        copy.start(copy.member(1));
+      };
+      {
+        using feeder = await copy.open(1);
+        await feeder.lead();
+        await feeder.feed([put('a')]);
+        await again();
+        expect(await eventually(ground, () => feeder.ended ?? false)).toMatchObject({ why: 'LogsDiffer' });
+      }
+      {
+        using feeder = await copy.open(2);
+        await expect(feeder.lead()).rejects.toMatchObject({ why: 'LogsDiffer' });
+      }
+      await again('another base');
+      using feeder = await copy.open(3);
+      await expect(feeder.lead()).rejects.toMatchObject({ why: 'WrongMembers' });
+      expect(ground.ended(copy.member(1))).toBeUndefined();
+    });
+
+    test('members answer reads of users only while the feeder asks for that', async () => {
+      await using copy = await restored({ size: 1 });
+      using feeder = await copy.open(1);
+      await feeder.lead();
+      await feeder.feed([entry({ authRoleAdd: { name: 'fed' } })]);
+      await expectEqual(copy.members, 2n);
+      const call = (ms?: number) => copy.call(copy.member(0), ms);
+      await expect(call(500).ask(Auth.method.roleList, {})).rejects.toThrow();
+      await feeder.answering(async () => {
+        await expect(call(500).ask(Auth.method.roleAdd, { name: 'added' })).rejects.toThrow();
+        expect(await call().ask(Auth.method.roleList, {})).toMatchObject({ roles: ['fed'] });
+        expect(await call().catchUp()).toBe(2n);
+      });
+      await feeder.takeOver();
+      await expectOwnCluster(copy, 2n);
+    });
+
+    test.each([
+      { when: 'one member has the removals', have: [1], count: 3, know: [], leads: true },
+      { when: 'all members have the removals', have: [0, 1, 2], count: 3, know: [], leads: false },
+      {
+        when: 'one of two members with the removals knows the commit',
+        have: [0, 1],
+        count: 3,
+        know: [1],
+        leads: false,
+      },
+      { when: 'all members have only the first removal', have: [0, 1, 2], count: 1, know: [], leads: false },
+    ])('the next feeder completes the takeover after a death when $when', async ({ have, count, know, leads }) => {
+      await using copy = await restored();
+      const { send, removals } = await afterFeeder(copy);
+      await send(have, removals.slice(0, count));
+      await send(know, [...removals, emptyEntry], count);
+      {
+        using feeder = await copy.open(2);
+        expect(await leadsAgain(feeder)).toBe(leads);
+      }
+      await expectOwnCluster(copy, 3n);
+      using feeder = await copy.open(3);
+      expect(await leadsAgain(feeder)).toBe(false);
+    });
+
+    test.each([
+      { when: 'nobody has the removals', have: [], know: [], leads: true },
+      { when: 'only that member knew the commit', have: [1, 2], know: [2], leads: true },
+      { when: 'both others have the removals', have: [0, 1], know: [], leads: false },
+      { when: 'one of the others knows the commit', have: [1, 2], know: [1], leads: false },
+    ])('the next feeder completes the takeover without a lost member when $when', async ({ have, know, leads }) => {
+      await using copy = await restored();
+      const { send, removals } = await afterFeeder(copy);
+      const [peerURLs, lost] = [copy.members.map(({ peerURL }) => peerURL), copy.member(2)];
+      const without = (count: number) => ({ peerURLs: peerURLs.slice(0, -count), lostURLs: peerURLs.slice(-count) });
+      await send(have, removals);
+      await send(know, [...removals, emptyEntry], 3);
+      await ground.stop(lost);
+      await expect(copy.open(2, without(2))).rejects.toMatchObject({ why: 'WrongMembers' });
+      {
+        using feeder = await copy.open(2, without(1));
+        expect(await leadsAgain(feeder)).toBe(leads);
+      }
+      await expectOwnCluster(copy, 3n, copy.members.slice(0, 2));
+    });
+
+    test('a member that is killed right after the removal of its vote elects itself', async () => {
+      await using copy = await restored({ size: 1 });
+      const { send, removals } = await afterFeeder(copy);
+      const at = copy.member(0);
+      await send([0], removals);
+      {
+        using feeder = await copy.open(2);
+        await expect(feeder.lead()).rejects.toMatchObject({ why: 'TakenOver' });
+      }
+      await ground.stop(at);
+      copy.start(at);
+      await expectOwnCluster(copy, 3n);
+    });
+  });
+}

@@ -1,0 +1,133 @@
+/**
+ * The contracts of Store, kept by the client of Azure Blob Storage against Azurite.
+ *
+ * @level full
+ */
+import { ContainerSASPermissions, generateBlobSASQueryParameters } from '@azure/storage-blob';
+import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
+import { account, azureGround, sharedKey, type AzureGround } from '../../support/environments/azure.ts';
+import { times } from '../../support/environments/faulty-proxy.ts';
+import { bytesOf, digest, failed, megabytes, pieces, textOf } from '../../support/builders/store-bodies.ts';
+import { bucket, openWith } from '../../support/environments/store.ts';
+import { outagesContract } from './outages.contract.ts';
+import { storeContract } from './store.contract.ts';
+
+storeContract('Azure Blob Storage', azureGround);
+outagesContract('Azure Blob Storage', azureGround);
+
+describe('Azure Blob Storage', () => {
+  let ground: AzureGround;
+
+  const open = (keys = ground.credentials) => openWith(ground.destination, keys);
+  const saying = (words: string) => ({ code: 'Refused', message: expect.stringContaining(words) });
+  const tokenOf = (permissions: string, expiresOn = new Date(Date.now() + 3_600_000)): string =>
+    generateBlobSASQueryParameters(
+      { containerName: bucket, permissions: ContainerSASPermissions.parse(permissions), expiresOn },
+      sharedKey,
+    ).toString();
+
+  beforeAll(async () => {
+    ground = await azureGround();
+    await (await open()).write('stored', bytesOf('text'));
+  });
+
+  afterEach(() => ground.proxy.mend());
+  afterAll(() => ground.close());
+
+  test('the parts follow the size of the database', async () => {
+    await (await open()).write('large', pieces(20 * megabytes), 100 * 2 ** 30);
+    expect(Math.max(...ground.proxy.seen.map(({ size }) => size))).toBeGreaterThan(10 << 20);
+  });
+
+  test('a blob with snapshots is deleted', async () => {
+    const store = await open();
+    await store.write('with-snapshots', bytesOf('text'));
+    await ground.container.getBlobClient('with-snapshots').createSnapshot();
+    await store.delete('with-snapshots');
+    expect(await store.list('with-snapshots')).toEqual([]);
+  });
+
+  test('a blob with a lease is not deleted, and a person must act', async () => {
+    const store = await open();
+    await store.write('leased', bytesOf('text'));
+    await ground.container.getBlobClient('leased').getBlobLeaseClient().acquireLease(-1);
+    await expect(store.delete('leased')).rejects.toMatchObject(saying('LeaseIdMissing'));
+  });
+
+  test('an archived blob is listed, and the refusal to read it says what helps', async () => {
+    const store = await open();
+    await store.write('archived', bytesOf('text'));
+    await ground.container.getBlobClient('archived').setAccessTier('Archive');
+    expect(await store.list('archived')).toEqual([{ name: 'archived', size: 4 }]);
+    await expect(textOf(store.read('archived'))).rejects.toMatchObject(saying('Rehydrate'));
+  });
+
+  test('the name of the account stays in messages', async () => {
+    const body = '<Error><Code>ServerBusy</Code><Message>Ingress is over the account limit.</Message></Error>';
+    ground.proxy.fault = () => ({ status: 503, headers: { 'content-type': 'application/xml' }, body });
+    await expect((await open()).list('')).rejects.toMatchObject({ message: expect.stringContaining('account limit') });
+  });
+
+  test('a page of a proxy is no empty list', async () => {
+    ground.proxy.fault = () => ({ status: 200, headers: { 'content-type': 'text/html' }, body: '<html>Log in</html>' });
+    await expect((await open()).list('')).rejects.toMatchObject({ name: 'StoreError' });
+  });
+
+  const { accountName, accountKey } = account;
+
+  test.each<Record<string, string>>([
+    { accountKey },
+    { azurestorageaccountname: accountName, azurestorageaccountkey: accountKey },
+    { AZURE_STORAGE_ACCOUNT: accountName, AZURE_STORAGE_KEY: accountKey },
+    { connectionString: `DefaultEndpointsProtocol=https;AccountName=${accountName};AccountKey=${accountKey};A=b` },
+    { accountName, accountKey, sasToken: 'of another tool' },
+  ])('the Secret %j opens the store', async (keys) => {
+    expect(await textOf((await open(keys)).read('stored'))).toBe('text');
+  });
+
+  test('a Secret with other keys is refused, with the names that it needs', async () => {
+    await expect(open({ password: accountKey })).rejects.toMatchObject({
+      code: 'Refused',
+      message: expect.stringMatching(/accountName.*accountKey.*sasToken.*password/),
+    });
+  });
+
+  describe('a SAS token', () => {
+    test.each(['', '?', 'URL?'])('after "%s" does everything', async (before) => {
+      const store = await open({ sasToken: `${before.replace('URL', ground.container.url)}${tokenOf('rwdl')}` });
+      await store.write('sas/db', pieces(10 * megabytes));
+      expect(await store.list('sas/')).toEqual([{ name: 'sas/db', size: 10 * megabytes }]);
+      expect(await digest(store.read('sas/db'))).toBe(await digest(pieces(10 * megabytes)));
+      await store.delete('sas/db');
+      expect(await store.list('sas/')).toEqual([]);
+    });
+
+    test('that can only write and read does both, also after a lost answer, and the rest names the permissions', async () => {
+      const store = await open({ sasToken: tokenOf('rw') });
+      ground.proxy.fault = times(1, ground.isLast, 'lostAnswer');
+      await store.write('few-rights', bytesOf('text'));
+      expect(await textOf(store.read('few-rights'))).toBe('text');
+      await expect(store.list('')).rejects.toMatchObject(saying('rwdl'));
+      await expect(store.delete('few-rights')).rejects.toMatchObject(saying('rwdl'));
+    });
+
+    test('that has expired is named, with its end', async () => {
+      const store = await open({ sasToken: tokenOf('rwdl', new Date('2020-01-02T03:04:05Z')) });
+      await expect(store.write('a', bytesOf('text'))).rejects.toMatchObject(saying('expired at 2020-01-02T03:04:05Z'));
+    });
+
+    test('is not shown, also if a proxy repeats the request', async () => {
+      const sasToken = tokenOf('rwdl');
+      const signature = new URLSearchParams(sasToken).get('sig') ?? '';
+      const echo = `${encodeURIComponent(signature)} or ${signature} is blocked`;
+      const body = `<Error><Code>Blocked</Code><Message>${echo}</Message></Error>`;
+      ground.proxy.fault = () => ({ status: 403, headers: { 'content-type': 'application/xml' }, body });
+      const error = await (await open({ sasToken })).list('').catch((error: unknown) => error);
+      expect(error).toMatchObject(saying('Blocked: … or … is blocked'));
+    });
+
+    test('without a signature is refused before any request', async () => {
+      await expect(open({ sasToken: 'sv=2024-11-04' })).rejects.toMatchObject(failed('Refused'));
+    });
+  });
+});

@@ -1,0 +1,187 @@
+// What one observation of the operator sees of one member: of its Pod, its claim, its ticket, its place in the list.
+import { variablesBefore37, versionVariables } from '../../src/controllers/cluster/desired/arguments.ts';
+import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
+import { peerURL } from '../../src/controllers/cluster/desired/names.ts';
+import { joinTicket, newTicket, voidedTicket } from '../../src/controllers/cluster/desired/ticket.ts';
+import type { ClaimFacts } from '../../src/controllers/cluster/observed/claim.ts';
+import type { ContainerFacts, EndCause } from '../../src/controllers/cluster/observed/container.ts';
+import type { Latch } from '../../src/controllers/cluster/observed/latch.ts';
+import { ticketFacts, type Member, type TicketFacts } from '../../src/controllers/cluster/observed/member.ts';
+import type { ListedMember } from '../../src/controllers/cluster/observed/answer.ts';
+import type { PodFacts } from '../../src/controllers/cluster/observed/pod.ts';
+import { asVariables, withoutBootCheck, withoutDefragmentation } from '../../src/etcd/arguments.ts';
+import { peerCheckOptions, peerScheme } from '../../src/etcd/tls-arguments.ts';
+import { withoutUndefined } from '../../src/values/without-undefined.ts';
+import { cluster, exampleSpec, settings } from '../unit/controllers/cluster/desired/example.ts';
+import { memberTLS, podTLSOf, withoutTLS } from './tls.ts';
+import { idOf, type World, type WorldMember } from './world.ts';
+
+export const now = 1_700_000_000_000;
+export const clusterID = 'c1';
+/** Of the etcd cluster whose data was replaced. */
+export const oldClusterID = 'c0';
+
+type Facts = Omit<Member, 'answer'>;
+
+/** Worked out once for each state of a member. */
+export function factsOf(m: WorldMember): Facts {
+  const known = facts.get(m);
+  if (known !== undefined) return known;
+  const is: Facts = {
+    name: m.name,
+    peerURL: peerURL(cluster, m.name, peerScheme(memberTLS(m.claim === 'none' ? 'Off Off' : m.tls.noted))),
+    latch: latchOf(m),
+    ...(m.claim === 'none' ? { claimGone: true as const } : { claim: claimOf(m) }),
+    ...(m.pod === 'none' ? {} : { pod: podOf(m) }),
+    ...(m.service ? { service: { uid: `service ${m.name}` } } : {}),
+  };
+  facts.set(m, is);
+  return is;
+}
+
+const facts = new WeakMap<WorldMember, Facts>();
+
+const claimOf = ({ name, claim }: WorldMember): ClaimFacts => ({
+  uid: claim === 'other' ? `other ${name}` : `claim ${name}`,
+  phase: claim === 'lost' ? 'Lost' : 'Bound',
+  deleting: claim === 'deleting',
+  volumeName: `volume ${name}`,
+  ...(claim === 'emptied' ? { volumeGone: true } : {}),
+});
+
+/** Gone with the claim that they stand on. */
+function latchOf({ name, claim, latch, noted, proof, tls }: WorldMember): Latch {
+  if (claim === 'none') return {};
+  const { peer, client } = memberTLS(tls.noted);
+  return withoutUndefined<Latch>({
+    peerTLS: peer === 'Off' ? undefined : peer,
+    clientTLS: client === 'Off' ? undefined : client,
+    version: noted,
+    raftSnapshot: proof,
+    claimUID: latch.placed ? `claim ${name}` : undefined,
+    memberID: latch.id > 0 ? `${name.at(-1) ?? ''}${String(latch.id)}` : undefined,
+    clusterID: latch.id > 0 ? clusterID : undefined,
+    started: latch.started ? '2023-11-14T22:13:20Z' : undefined,
+    removed: latch.removed,
+    data: latch.data,
+    restored: latch.restored,
+    lastEntry: latch.lastEntry,
+  });
+}
+
+/** Of no spec in these worlds does it depend on the version that is asked for. */
+const spec = exampleSpec();
+
+export const nodeOf = (m: WorldMember): string => `node-${m.name.at(-1) ?? ''}`;
+
+/** While it waits for a node it is on none. */
+function podOf(m: WorldMember): PodFacts {
+  const tls = podTLSOf(m.tls);
+  return {
+    uid: `pod ${m.name}`,
+    deleting: m.pod === 'deleting',
+    ...(m.pod === 'pending' ? {} : { node: nodeOf(m), ip: '10.0.0.1' }),
+    ...(m.pod === 'pending' && (m.fault === 'pending' || m.isCrowdedOut) ? { unschedulableSince: 0 } : {}),
+    role: m.role,
+    podHash: m.outdated === 'pod' ? 'another' : hashesOf(spec, settings, m.image, tls).pod,
+    imageHash: m.outdated === 'image' ? 'another' : hashesOf(spec, settings, m.image).image,
+    containerID: `container ${m.name}`,
+    inQuorum: m.gate,
+    ready: m.gate && areProbesWell(m),
+    containersReady: areProbesWell(m),
+    finished: m.pod === 'finished',
+    ...(tls && { tls }),
+    ...(m.touched ? { touched: now } : {}),
+    container: containerOf(m),
+  };
+}
+
+const areProbesWell = (m: WorldMember): boolean =>
+  m.pod === 'running' && !['hangs', 'apart', 'unheard'].includes(m.fault) && m.node !== 'lost' && m.node !== 'gone';
+
+const containerOf = (m: WorldMember): ContainerFacts => (m.pod === 'crashed' ? endOf(m) : containers[m.pod]);
+
+const exited = (cause?: EndCause): ContainerFacts => ({
+  state: 'exited',
+  message: `etcd ended with code 1 (Error): ${cause ?? 'panic'}`,
+  end: { code: 1, ...(cause === undefined ? {} : { cause }) },
+});
+
+function endOf(m: WorldMember): ContainerFacts {
+  if (m.fault === 'differs') return exited('DataDiffers');
+  if (!m.data && m.ticket === 'void') return exited('EmptyDisk');
+  return exited();
+}
+
+const containers: Readonly<Record<WorldMember['pod'], ContainerFacts>> = {
+  none: exited(),
+  pending: { state: 'pending', message: 'Unschedulable: no node has its volume' },
+  pulling: { state: 'pending', message: 'its container is being created' },
+  awaitsTicket: { state: 'awaitsTicket', message: '' },
+  running: { state: 'running', message: '' },
+  crashed: exited(),
+  deleting: { state: 'running', message: '' },
+  finished: { state: 'exited', message: 'Evicted' },
+};
+
+const listedMembers = new WeakMap<WorldMember, ListedMember>();
+
+export function listedMember(m: WorldMember): ListedMember {
+  const known = listedMembers.get(m);
+  if (known !== undefined) return known;
+  const listed: ListedMember = {
+    id: idOf(m),
+    name: m.joined ? m.name : '',
+    peerURLs: [peerURL(cluster, m.name, m.tls.isListedSecure ? 'https:' : 'http:')],
+    isLearner: m.listed === 'learner',
+    // Of the first members etcd has the names from the start; where clients reach one it says itself.
+    published: m.joined && m.hasRun,
+  };
+  listedMembers.set(m, listed);
+  return listed;
+}
+
+const tickets = new Map<string, TicketFacts>();
+
+export function ticketOf(w: World, m: WorldMember): TicketFacts {
+  const key = `${m.name} ${m.ticket} ${String(m.unchecked)} ${m.noted} ${w.bootstrap?.join() ?? ''} ${securely(w)} ${m.tls.noted} ${w.asks}`;
+  const known = tickets.get(key);
+  if (known !== undefined) return known;
+  const facts = ticketFacts(cluster, m.name, ticketObject(w, m));
+  tickets.set(key, facts);
+  return facts;
+}
+
+/** Who is in a new ticket with https, or in the list of etcd. */
+const securely = (w: World): string =>
+  w.tls === withoutTLS
+    ? ''
+    : w.members
+        .filter(({ tls }) => (w.clusterID ? tls.isListedSecure : memberTLS(tls.noted).peer === 'On'))
+        .map(({ name }) => name)
+        .join();
+
+const peerIn = (w: World) => (name: string) => ({
+  name,
+  peerURL:
+    name === 'foreign'
+      ? 'http://10.9.9.9:2380'
+      : peerURL(cluster, name, securely(w).includes(name) ? 'https:' : 'http:'),
+});
+
+/** What its version names in its own way is as it should be. */
+function ticketObject(w: World, { name, ticket, noted, unchecked, tls }: WorldMember) {
+  const variablesOf = w.asks.startsWith('3.7') ? variablesBefore37 : versionVariables;
+  const ofPeers = memberTLS(tls.noted).peer === 'Off' ? {} : asVariables(peerCheckOptions(noted));
+  const variables = { ...variablesOf(spec, noted), ...ofPeers };
+  const peer = peerIn(w);
+  const own = {
+    cluster,
+    member: name,
+    options: unchecked ? withoutDefragmentation(withoutBootCheck(variables)) : variables,
+  };
+  if (ticket === 'void') return voidedTicket(own);
+  if (ticket === 'new') return newTicket({ ...own, members: (w.bootstrap ?? [name]).map(peer), token: 't' });
+  const names = ticket.replace('existing ', '').split(',');
+  return joinTicket({ ...own, members: names.map(peer), token: 't' });
+}

@@ -1,0 +1,191 @@
+// A cluster that has lost its quorum for good, and who decides that it continues with the data that is left. Judged by what is truly left.
+import { readingStep } from '../../src/controllers/cluster/desired/restore-pod.ts';
+import { readingPod } from '../../src/controllers/cluster/rules/objects/restore-in-place.ts';
+import type { Member } from '../../src/controllers/cluster/observed/member.ts';
+import type { Task } from '../../src/controllers/cluster/observed/operation.ts';
+import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
+import type { Step } from '../../src/controllers/cluster/steps/step.ts';
+import type { BootstrapStatus, EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
+import { annotations } from '../../src/crd/labels.ts';
+import { quorum } from '../../src/etcd/quorum.ts';
+import { withoutUndefined } from '../../src/values/without-undefined.ts';
+import { found, fromSnapshot } from '../support/builders/from-snapshot.ts';
+import { cluster } from '../unit/controllers/cluster/desired/example.ts';
+import { clusterID, factsOf, now, oldClusterID } from './member-of.ts';
+import { isLost, voters, type LostQuorum, type World, type WorldMember } from './world.ts';
+
+/** `away`: a person gives up the members whose nodes do not answer. */
+export const deciding = (w: World, decides: LostQuorum['decides'], away = false): World => ({
+  ...w,
+  replacement: { isAsked: false, prepared: undefined, successor: undefined, isDecided: false, old: [] },
+  quorumLost: {
+    decides,
+    givenUp: away ? w.members.filter(({ node }) => node === 'lost').map(({ name }) => name) : [],
+    reported: undefined,
+    survivors: undefined,
+    released: [],
+  },
+});
+
+type StepOf<K extends Step['kind']> = Extract<Step, { kind: K }>;
+
+/** The old etcd cluster ends, and the EtcdOperation is for no other one. */
+export const recovered = (
+  lost: LostQuorum,
+  { bootstrap: { survivors }, recovery: { givenUp = [] } }: StepOf<'ReplaceData'>,
+): LostQuorum => ({
+  ...lost,
+  decides: lost.decides === 'operation' ? 'nobody' : lost.decides,
+  givenUp,
+  reported: undefined,
+  survivors,
+});
+
+/** Such a status is old enough for the spec to decide. */
+const longAgo = '2023-11-01T00:00:00Z';
+
+/** The very same where nothing changes with the time. */
+export function afterLongTime(w: World): World {
+  const { reported } = w.quorumLost ?? {};
+  if (w.quorumLost === undefined || reported === undefined || reported.sinceTime === longAgo) return w;
+  return { ...w, quorumLost: { ...w.quorumLost, reported: { ...reported, sinceTime: longAgo } } };
+}
+
+/** What the object says of it. */
+export function objectWith({ quorumLost: lost }: World, object: Observed['cluster']): Observed['cluster'] {
+  if (lost === undefined) return object;
+  const policy = lost.decides === 'Survivor' || lost.decides === 'Snapshot' ? lost.decides : 'Manual';
+  const recovery = { ...object.spec.recovery, quorumLoss: { policy, after: '30m' } } as const;
+  const { bootstrap, recoveries, restore, ...status } = object.status ?? { observedGeneration: 1 };
+  const { reported, givenUp } = lost;
+  return {
+    ...object,
+    spec: { ...object.spec, recovery },
+    status: withoutUndefined<EtcdClusterStatus>({
+      ...status,
+      quorumLoss: reported,
+      bootstrap: bootstrap && withSource(bootstrap, lost),
+      recoveries: recoveries?.map((each) => ({ ...each, givenUp: [...givenUp] })),
+      // The spec has begun it, and no EtcdOperation.
+      restore: restore && { bootstrap: restore.bootstrap },
+    }),
+  };
+}
+
+function withSource(bootstrap: BootstrapStatus, { survivors }: LostQuorum): BootstrapStatus {
+  const { restore: _, ...chosen } = bootstrap;
+  return survivors === undefined ? bootstrap : { ...chosen, survivors: [...survivors] };
+}
+
+/** What else an observation sees of it. */
+export function besideMembers(w: World): Partial<Pick<Observed, 'restore' | 'retained' | 'tasks'>> {
+  const { quorumLost: lost } = w;
+  if (lost === undefined) return {};
+  const { decides, givenUp, reported, survivors, released } = lost;
+  const spec = { clusterName: cluster.name, type: 'RecoverQuorum', clusterID, ignoreWindow: false } as const;
+  const task: Task = { operation: 'go-on', createdAt: now, accepted: true, spec: { ...spec, givenUp: [...givenUp] } };
+  const isNeeded = reported !== undefined || (survivors !== undefined && !w.clusterID);
+  const isAllLost = reported !== undefined && reported.survivors.length + reported.away.length === 0;
+  const { program } = found;
+  const source = w.replacement?.prepared === undefined ? { program } : found;
+  return {
+    retained: released.map(retainedOf),
+    ...(decides === 'operation' ? { tasks: [task] } : {}),
+    ...(isNeeded ? { restore: { ...source, ...(isAllLost ? { lastResort: fromSnapshot } : {}) } } : {}),
+  };
+}
+
+const retainedOf = (m: WorldMember): Observed['retained'][number] => ({
+  kind: 'Claim',
+  name: m.name,
+  uid: `claim ${m.name}`,
+  clusterUID: '',
+  deleting: false,
+  orphaned: true,
+  latch: { ...factsOf(m).latch, clusterID: oldClusterID },
+});
+
+/** The Pod that reads the log of an old member. */
+export function readingPodOf(o: Observed, m: Member, { restorePod, behind }: WorldMember): Pick<Member, 'restorePod'> {
+  const { bootstrap } = o.cluster.status ?? {};
+  if (restorePod === 'none' || bootstrap === undefined) return {};
+  const podHash = readingPod(o, bootstrap, m)?.metadata?.annotations?.[annotations.podHash] ?? '';
+  const is = { uid: `read ${m.name}`, deleting: restorePod === 'deleting', podHash, createdAt: now, message: '' };
+  if (restorePod !== 'done') return { restorePod: { ...is, state: 'working' } };
+  return { restorePod: { ...is, state: 'done', lastEntry: behind ? '2/5' : '2/9' } };
+}
+
+/** It restores nothing. */
+export const readsLog = ({ pod }: StepOf<'CreateRestorePod'>): boolean =>
+  pod.spec?.containers.some(({ name }) => name === readingStep) === true;
+
+/** The members that an old cluster of a recovery had. */
+const oldMembers = ({ replacement, quorumLost }: World): readonly WorldMember[] => [
+  ...(replacement?.old ?? []),
+  ...(quorumLost?.released ?? []),
+];
+
+/** The new member gets the data of an old one that lacks what another one has. */
+export function hasLess(w: World, { pod }: StepOf<'CreateRestorePod'>): boolean {
+  const claims = pod.spec?.volumes?.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []) ?? [];
+  const all = oldMembers(w).filter(({ name }) => w.quorumLost?.survivors?.includes(name));
+  const source = all.find(({ name }) => claims.includes(name));
+  return source?.behind === true && all.some(({ behind }) => !behind);
+}
+
+/** Its data is there, whether or not anybody can use it now. */
+const hasData = (m: WorldMember): boolean => m.data && !isLost(m);
+
+/** What the end of the old etcd cluster may not cost. */
+export const recovering: Readonly<Record<string, (w: World, step: StepOf<'ReplaceData'>) => boolean>> = {
+  'gives up data that nobody gave up': (w, { bootstrap: { survivors = [] }, recovery: { givenUp = [] } }) =>
+    voters(w).some((m) => hasData(m) && !survivors.includes(m.name) && !givenUp.includes(m.name)),
+  'ends members that are a quorum': (w, { recovery: { givenUp = [] } }) =>
+    voters(w).filter((m) => hasData(m) && !givenUp.includes(m.name)).length >= quorum(voters(w).length),
+  'ends the old members before the status says whose data is left': ({ quorumLost }) =>
+    quorumLost?.reported === undefined,
+  'continues with a member that has no data': (w, { bootstrap: { survivors = [] } }) =>
+    !w.members.some((m) => hasData(m) && survivors.includes(m.name)),
+};
+
+/** A Pod can use its volume. */
+const isReadable = (m: WorldMember): boolean =>
+  hasData(m) &&
+  m.claim === 'bound' &&
+  ['running', 'crashed'].includes(m.pod) &&
+  (m.node === 'well' || m.node === 'cordoned');
+
+const isGoneForGood = (m: WorldMember): boolean => isLost(m) && !(m.node === 'lost' && m.pod !== 'none');
+
+/** How such a cluster may not end. */
+export function faultsOfLoss(w: World): readonly string[] {
+  if (w.quorumLost === undefined || !w.clusterID || w.size === 0 || w.paused) return [];
+  return canContinue(w, w.quorumLost) ? ['does not continue though somebody has decided that'] : [];
+}
+
+function canContinue(w: World, { decides, givenUp }: LostQuorum): boolean {
+  const kept = voters(w).filter(({ name }) => !givenUp.includes(name));
+  const left = kept.filter(isReadable);
+  if (decides === 'nobody' || left.length >= quorum(voters(w).length)) return false;
+  // Perhaps it is a learner, as its label says.
+  if (decides !== 'operation' && left.length > 0 && left.every(({ role }) => role === 'learner')) return false;
+  if (left.length === 0) return decides === 'Snapshot' && voters(w).every(isGoneForGood);
+  return kept.every((m) => isReadable(m) || isGoneForGood(m));
+}
+
+/** Where the names of a member stand: all that its place in the world depends on. */
+export function placeIn({ quorumLost: lost }: World, name: string): string {
+  if (lost === undefined) return '';
+  const { reported, survivors, givenUp } = lost;
+  const lists = [reported?.survivors.map((m) => m.name), reported?.away, reported?.lost, survivors, givenUp];
+  return lists.map((names) => Number(names?.includes(name) === true)).join('');
+}
+
+/** What comes in between: the volume of the new member is lost, or the Pod that fills it never runs, or fails. */
+export function* losingTheNewVolume(w: World): Generator<World> {
+  const [first] = w.members;
+  if (w.quorumLost?.survivors === undefined || w.clusterID || first === undefined || first.hasRun) return;
+  for (const trouble of troubles) yield { ...w, members: [{ ...first, ...trouble }] };
+}
+
+const troubles: readonly Partial<WorldMember>[] = [{ claim: 'deleting' }, { fault: 'pending' }, { fault: 'crashes' }];

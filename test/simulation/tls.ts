@@ -1,0 +1,93 @@
+// How a world uses TLS: each member in a way of its own, as real etcd did in test/contract/etcd/etcd-tls.test.ts.
+import { notedTLS, noTLS, trustHash, type PodTLS } from '../../src/controllers/cluster/desired/tls.ts';
+import { annotations } from '../../src/crd/labels.ts';
+import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-arguments.ts';
+import type { KubeObject } from '../../src/kube/objects.ts';
+import type { Authority } from '../../src/pki/authority.ts';
+import type { CertificateFacts } from '../../src/pki/certificate.ts';
+
+/** How a member uses TLS with its peers, and with clients. */
+export type Modes = `${MemberTLS['peer']} ${MemberTLS['client']}`;
+
+export interface ClusterTLS {
+  /** As the spec has it, for clients. Members use TLS with their peers unless this is `Disabled`. */
+  readonly asks: 'Disabled' | 'Allow' | 'Require';
+  readonly authorities: keyof typeof authorities;
+}
+
+export interface TLSOfMember {
+  /** For its next Pod, as its claim says. */
+  readonly noted: Modes;
+  /** As its Pod was made. */
+  readonly used: Modes;
+  /** The CAs in its Pod. */
+  readonly trusts: string;
+  /** The CA of the certificate that its etcd shows. */
+  readonly shows: string;
+  /** The others look for it with https. */
+  readonly isListedSecure: boolean;
+}
+
+export const withoutTLS: ClusterTLS = { asks: 'Disabled', authorities: 'none' };
+
+export const plainMember: TLSOfMember = {
+  noted: 'Off Off',
+  used: 'Off Off',
+  trusts: '',
+  shows: '',
+  isListedSecure: false,
+};
+
+const ca = (digest: string): CertificateFacts => ({
+  digest,
+  subject: digest,
+  issuer: digest,
+  names: [],
+  startsAt: 0,
+  endsAt: Infinity,
+});
+const [first, second] = [ca('first'), ca('second')];
+
+/** `asked`: a person asks for another CA. `next` is trusted, `changed` issues certificates, and then the first one is forgotten. */
+export const authorities = {
+  none: { former: [] },
+  first: { issuer: first, former: [] },
+  asked: { issuer: first, former: [] },
+  next: { issuer: first, next: second, former: [] },
+  changed: { issuer: second, former: [first] },
+  second: { issuer: second, former: [] },
+} as const satisfies Readonly<Record<string, Authority>>;
+
+/** The CAs that members are to trust. */
+export function bundleOf({ authorities: which }: ClusterTLS): string {
+  const { issuer, next, former }: Authority = authorities[which];
+  return [issuer, next, ...former]
+    .flatMap((each) => each?.digest ?? [])
+    .sort()
+    .join(' ');
+}
+
+const ways = new Map<Modes, MemberTLS>(
+  peerModes.flatMap((peer) => clientModes.map((client) => [`${peer} ${client}`, { peer, client }] as const)),
+);
+
+export const memberTLS = (modes: Modes): MemberTLS => ways.get(modes) ?? noTLS;
+
+export const textOf = ({ peer, client }: MemberTLS): Modes => `${peer} ${client}`;
+
+export function modesIn({ metadata }: KubeObject): Modes {
+  const { [annotations.peerTLS]: peerTLS = '', [annotations.clientTLS]: clientTLS = '' } = metadata?.annotations ?? {};
+  return textOf(notedTLS({ peerTLS, clientTLS }));
+}
+
+export function authoritiesIn({ metadata }: KubeObject): string {
+  const { [annotations.peerAuthorities]: peer, [annotations.clientAuthorities]: client } = metadata?.annotations ?? {};
+  return peer ?? client ?? '';
+}
+
+/** As the operator sees it in a Pod. */
+export function podTLSOf({ used, trusts }: TLSOfMember): PodTLS | undefined {
+  if (used === 'Off Off') return undefined;
+  const tls = memberTLS(used);
+  return { ...tls, trust: trustHash(tls, { peer: trusts, client: trusts }) };
+}

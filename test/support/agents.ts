@@ -1,8 +1,0 @@
-// How an operator that runs in a Pod starts agents.
-import type { AgentSource } from '../../src/controllers/agent-program.ts';
-
-export const agents: AgentSource = {
-  ownPod: { namespace: 'operators', name: 'op' },
-  command: ['node', 'agent.js'],
-  pullSecrets: [],
-};

@@ -1,7 +1,0 @@
-// The server with the API of Azure Blob Storage, as tools/azurite pins it.
-import { join } from 'node:path';
-import { pinnedPackages } from '../../tools/build/pinned-packages.ts';
-
-/** The path of its server for blobs. */
-export const azurite = async (): Promise<string> =>
-  join(await pinnedPackages('azurite'), 'azurite/dist/src/blob/main.js');

@@ -1,0 +1,14 @@
+// What agents of a CheckPerformance measure, for tests.
+import type { Measured } from '../../../src/agent/protocol/check-task.ts';
+
+export const good: Measured = {
+  acknowledged: 9_000,
+  unanswered: 0,
+  lost: 0,
+  writesPerSecond: 150,
+  p50: 3,
+  p99: 12,
+  longestGap: 500,
+  late: { p99: 1, most: 5 },
+  members: [{ name: 'shop-aaaaa', fsyncP99: 16, commitP99: 32 }],
+};

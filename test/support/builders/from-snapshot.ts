@@ -1,0 +1,13 @@
+// A new cluster that starts with a snapshot: what the spec asks for, and where the snapshot is.
+import type { RestoreSource } from '../../../src/controllers/cluster/observed/restore/restore.ts';
+import type { Restore } from '../../../src/crd/schema/restore.ts';
+
+export const fromSnapshot: Restore = { source: 'Snapshot', snapshotName: 'nightly' };
+
+export const found: Required<Pick<RestoreSource, 'program' | 'location'>> = {
+  program: { image: 'operator:1', command: ['node', 'agent.js'], pullSecrets: [] },
+  location: {
+    destination: { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } },
+    manifest: 'prod/old/nightly.json',
+  },
+};

@@ -1,0 +1,33 @@
+// What the agents of RestoreKeys and ListChanges answer.
+import type { Changes, Outcome } from '../../../src/crd/schema/keys.ts';
+
+const none = { count: 0, names: [] };
+
+export const noKeys: Outcome = {
+  comparedRevision: 70,
+  missing: none,
+  changed: none,
+  leaseEnded: none,
+  writtenSince: none,
+  tooLarge: none,
+  unchanged: 0,
+  added: 0,
+};
+
+export const outcome: Outcome = {
+  ...noKeys,
+  missing: { count: 1_200, names: ['/shop/cart/1', '/shop/cart/2'] },
+  changed: { count: 1, names: ['/shop/prices'] },
+  leaseEnded: { count: 1, names: ['/shop/lock'] },
+  unchanged: 3,
+  added: 17,
+};
+
+export const changes: Changes = {
+  from: '2026-01-01T00:00:00Z',
+  until: '2026-01-01T10:20:00Z',
+  items: [
+    { time: '2026-01-01T10:15:02Z', revision: 61, type: 'Delete' },
+    { time: '2026-01-01T09:00:00Z', revision: 12, type: 'Put', size: 2_048, lease: '00000000000000ff' },
+  ],
+};

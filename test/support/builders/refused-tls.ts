@@ -1,0 +1,45 @@
+// Specs with TLS that are accepted and refused, with the sentences. A part of cluster-specs.ts.
+import { messages } from '../../../src/crd/schema/messages.ts';
+import type { Refused, Written } from './cluster-specs.ts';
+
+const client = (changes: Written): Written => ({ tls: { client: { mode: 'Require', ...changes } } });
+
+export const acceptedTLS: readonly { readonly title: string; readonly spec: Written }[] = [
+  ...['etcd', 'etcd.example.com', '*.example.com', '1a.b-2.example', '10.0.0.5', '::1', '2001:DB8::5'].map((name) => ({
+    title: `certificates for ${name}`,
+    spec: client({ extraNames: [name] }),
+  })),
+  { title: 'certificates in a Secret', spec: client({ issuer: { type: 'Secret', secretName: 'theirs' } }) },
+  { title: 'certificates of two years', spec: { tls: { duration: '17520h', renewBefore: '8760h' } } },
+];
+
+export const refusedTLS: readonly Refused[] = [
+  ...['Etcd.example.com', 'a..b', '10.0.0.5:2379', '999.1.1.1', '01.2.3.4', '12345::1', 'etcd:2379'].map((name) => ({
+    title: `certificates for ${name}`,
+    spec: client({ extraNames: [name] }),
+    says: [messages.serverName],
+  })),
+  ...[{ type: 'Secret' }, { type: 'CertManager', secretName: 'a' }, { type: 'Operator', secretName: 'a' }].map(
+    (issuer) => ({ title: `the issuer ${JSON.stringify(issuer)}`, spec: client({ issuer }), says: [messages.issuer] }),
+  ),
+  {
+    title: 'cipher suites without effect',
+    spec: { tls: { minVersion: 'TLS1.3', cipherSuites: ['TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256'] } },
+    says: [messages.cipherSuites],
+  },
+  {
+    title: 'cipher suites with which etcd does not start',
+    spec: { tls: { cipherSuites: ['TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384'] } },
+    says: [messages.neededCipher],
+  },
+  ...['12h', '17521h'].map((duration) => ({
+    title: `certificates for ${duration}`,
+    spec: { tls: { duration, renewBefore: '1h' } },
+    says: [messages.certificateDuration],
+  })),
+  {
+    title: 'a renewal too early',
+    spec: { tls: { duration: '24h', renewBefore: '13h' } },
+    says: [messages.renewBefore],
+  },
+];

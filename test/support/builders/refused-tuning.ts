@@ -1,0 +1,82 @@
+// How etcd can't be tuned, nor told to look at its data: specs that are refused, with the sentences. A part of cluster-specs.ts.
+import { messages } from '../../../src/crd/schema/messages.ts';
+import { deniedArguments, deniedPrefixes } from '../../../src/etcd/denied-arguments.ts';
+import type { Refused, Written } from './cluster-specs.ts';
+
+const args = (name: string): Written => ({ etcd: { extraArgs: { [name]: 'x' } } });
+const denied = [...deniedArguments, ...deniedPrefixes.map((prefix) => `${prefix}x`)];
+const oddForms = denied.flatMap((name) => [`-${name}`, `--${name}`, name.replaceAll('-', '_'), name.toUpperCase()]);
+
+const refusedArguments: readonly Refused[] = [
+  ...denied
+    .flatMap((name) => [name, `experimental-${name}`])
+    .map((name) => ({
+      title: `argument ${name}`,
+      spec: args(name),
+      says: [messages.argumentDenied],
+    })),
+  ...[...new Set(oddForms)]
+    .filter((name) => !denied.includes(name))
+    .map((name) => ({
+      title: `argument ${name}`,
+      spec: args(name),
+      says: [messages.argumentForm, messages.argumentDenied],
+    })),
+  { title: 'argument --max-txn-ops', spec: args('--max-txn-ops'), says: [messages.argumentForm] },
+  ...[
+    ['auth-token-ttl', '5m', messages.argumentNumber],
+    ['max-txn-ops', '1e+06', messages.argumentNumber],
+    ['experimental-watch-progress-notify-interval', '5', messages.argumentDuration],
+    ['grpc-keepalive-interval', '1d', messages.argumentDuration],
+    ['enable-pprof', 'on', messages.argumentSwitch],
+    ['socket-reuse-port', 'yes', messages.argumentSwitch],
+  ].map(([name = '', value = '', sentence = '']) => ({
+    title: `argument ${name} with "${value}"`,
+    spec: { etcd: { extraArgs: { [name]: value } } },
+    says: [sentence],
+  })),
+];
+
+export const refusedTuning: readonly Refused[] = [
+  ...refusedArguments,
+  ...['', '0', '0m', '1s', '59s', '500ms', 'never'].map((checkInterval) => ({
+    title: `data compared every "${checkInterval}"`,
+    spec: { integrity: { checkInterval } },
+    says: [messages.checkInterval],
+  })),
+  ...['9Gi', '8Gi', '1Mi', 'much'].map((backendQuota) => ({
+    title: `quota ${backendQuota}`,
+    spec: { etcd: { backendQuota } },
+    says: [messages.backendQuota],
+  })),
+  { title: 'a heartbeat in minutes', spec: { etcd: { heartbeatInterval: '1m' } }, says: [messages.heartbeatInterval] },
+  { title: 'a heartbeat too fast', spec: { etcd: { heartbeatInterval: '1ms' } }, says: [messages.heartbeatInterval] },
+  { title: 'an early election', spec: { etcd: { electionTimeout: '400ms' } }, says: [messages.electionTimeout] },
+  { title: 'a late election', spec: { etcd: { electionTimeout: '51s' } }, says: [messages.electionTimeout] },
+  { title: 'an election as a number', spec: { etcd: { electionTimeout: '1000' } }, says: [messages.electionTimeout] },
+  {
+    title: 'a heartbeat near the default election',
+    spec: { etcd: { heartbeatInterval: '300ms' } },
+    says: [messages.electionTimeout],
+  },
+  {
+    title: 'a defragmentation for nothing',
+    spec: { maintenance: { defragment: { minReclaim: '1Ki' } } },
+    says: [messages.minReclaim],
+  },
+  { title: 'a huge request', spec: { etcd: { maxRequestSize: '1Gi' } }, says: [messages.maxRequestSize] },
+  ...[
+    { mode: 'Periodic' },
+    { mode: 'Periodic', period: 'daily' },
+    { mode: 'Periodic', period: '5m', revisions: 1 },
+  ].map((autoCompaction, i) => ({
+    title: `compaction ${i}`,
+    spec: { etcd: { autoCompaction } },
+    says: [messages.compactionPeriod],
+  })),
+  ...[{ mode: 'Revision' }, { mode: 'Revision', revisions: 1, period: '5m' }].map((autoCompaction, i) => ({
+    title: `compaction by number ${i}`,
+    spec: { etcd: { autoCompaction } },
+    says: [messages.compactionRevisions],
+  })),
+];

@@ -1,0 +1,72 @@
+// Users and roles that are refused, with the sentences. A part of cluster-specs.ts.
+import { messages } from '../../../src/crd/schema/messages.ts';
+import type { Refused, Written } from './cluster-specs.ts';
+
+const auth = (changes: Written): Written => ({ auth: changes });
+const role = (permission: Written): Written =>
+  auth({ roles: [{ name: 'a', permissions: [{ access: 'Read', ...permission }] }] });
+const client = (changes: Written): Written => ({ tls: { client: { mode: 'Require', ...changes } } });
+
+const names = ['shop_rw', 'Admin', 'a@b.c', 'Jürgen 日本', 'system:x', `system:serviceaccount:${'n'.repeat(63)}:app`];
+
+export const acceptedUsers: readonly { readonly title: string; readonly spec: Written }[] = [
+  {
+    title: 'users without authentication',
+    spec: auth({ enabled: false, users: [{ name: 'app.1-a', certificate: false }] }),
+  },
+  {
+    title: 'any name that etcd takes',
+    spec: auth({
+      enabled: false,
+      roles: names.map((name) => ({ name })),
+      users: names.map((name) => ({ name, roles: [name], certificate: false })),
+    }),
+  },
+  {
+    title: 'authentication with users and roles',
+    spec: {
+      ...client({}),
+      auth: {
+        enabled: true,
+        rootPasswordSecret: { name: 'root', key: 'password' },
+        roles: [
+          { name: 'All keys', permissions: [{ access: 'Read', prefix: '' }] },
+          {
+            name: 'some',
+            permissions: [
+              { access: 'ReadWrite', key: 'a', rangeEnd: 'b' },
+              { access: 'Write', key: 'c' },
+            ],
+          },
+        ],
+        users: [
+          { name: 'app', roles: ['All keys', 'some'], passwordSecret: { name: 'app', key: 'p' }, certificate: false },
+          { name: 'admin', roles: ['root'], certificate: true },
+        ],
+      },
+    },
+  },
+];
+
+export const refusedUsers: readonly Refused[] = [
+  { title: 'authentication without TLS', spec: auth({ enabled: true }), says: [messages.authTLS] },
+  {
+    title: 'authentication with TLS only for peers',
+    spec: { tls: { peer: { mode: 'Require' } }, ...auth({ enabled: true }) },
+    says: [messages.authTLS],
+  },
+  ...['App', 'a b', '-a', 'a:b', 'shop_rw', 'a..b', 'a.-b', 'a'.repeat(65)].map((name) => ({
+    title: `the user "${name}" with a certificate`,
+    spec: auth({ users: [{ name, certificate: true }] }),
+    says: [messages.certificateUser],
+  })),
+  { title: 'a user without a name', spec: auth({ users: [{ name: '' }] }), says: [messages.userName] },
+  { title: 'the user root', spec: auth({ users: [{ name: 'root' }] }), says: [messages.rootUser] },
+  { title: 'the role root', spec: auth({ roles: [{ name: 'root' }] }), says: [messages.rootRole] },
+  { title: 'an unknown role', spec: auth({ users: [{ name: 'app', roles: ['none'] }] }), says: [messages.unknownRole] },
+  ...[{}, { key: 'a', prefix: 'b' }, { prefix: 'a', rangeEnd: 'b' }, { key: 'b', rangeEnd: 'a' }].map((permission) => ({
+    title: `a permission for ${JSON.stringify(permission)}`,
+    spec: role(permission),
+    says: [messages.permission],
+  })),
+];

@@ -1,0 +1,56 @@
+// What an agent is asked for, the member that it asks, and the names that it uses in the store.
+import { Readable } from 'node:stream';
+import type { Tools } from '../../../src/agent/snapshot/take-snapshot.ts';
+import type { SnapshotTask } from '../../../src/agent/protocol/task.ts';
+import type { Status } from '../../../src/etcd/etcd.ts';
+import type { Store } from '../../../src/stores/store.ts';
+import { databaseFile, piecesOf } from './databases.ts';
+
+export const task: SnapshotTask = {
+  kind: 'Snapshot',
+  snapshot: { namespace: 'prod', name: 'nightly', uid: '1a2b3c4d-5e6f-4a5b-8c7d-9e0f1a2b3c4d' },
+  cluster: { namespace: 'prod', name: 'etcd', id: 'cafe' },
+  member: { name: 'etcd-b', host: '10.0.0.2', serverName: 'etcd-b.peers', id: 'b' },
+  destination: { type: 'S3', prefix: 'backups/eu', s3: { bucket: 'snapshots', pathStyle: false } },
+  compression: 'Zstd',
+  recipients: [],
+  verify: 'Checksum',
+  ignoreAlarms: false,
+  startTime: '2026-12-18T03:00:00Z',
+  earliestTime: '2026-12-18T03:00:00Z',
+};
+
+export const own = 'backups/eu/prod/etcd/nightly_1a2b3c4d_';
+export const data = `${own}20261218T030000Z.db.zst`;
+export const manifest = `${own}20261218T030000Z.json`;
+
+export const status: Status = {
+  header: { clusterID: 0xcafen, memberID: 0xbn, revision: 240n, raftTerm: 2n },
+  version: '3.6.16',
+  leader: 0xan,
+  isLearner: false,
+  raftIndex: 300n,
+  raftAppliedIndex: 300n,
+  dbSize: 573_440n,
+  dbSizeInUse: 500_000n,
+  alarms: [],
+};
+
+/** With a healthy follower, which sends a real database. */
+export const toolsWith = (store: Store): Tools => ({
+  store,
+  etcd: {
+    status: async () => status,
+    hashKV: async (_, revision) => ({ hash: 7, revision, compactRevision: 150n }),
+  },
+  openSnapshot: async () => ({
+    revision: 243n,
+    pieces: Readable.from(piecesOf(databaseFile('3.6'))),
+    cancel: () => undefined,
+  }),
+  now: () => Date.parse('2026-12-18T03:04:05Z'),
+  progress: () => undefined,
+  stopping: new AbortController().signal,
+  connectMs: 0,
+  silenceMs: 60_000,
+});

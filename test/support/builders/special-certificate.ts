@@ -1,0 +1,31 @@
+// Certificates that the operator never issues, but others do.
+import { KeyObject, webcrypto } from 'node:crypto';
+import type { KeyPair } from '../../../src/pki/certificate.ts';
+import type { Lifetime } from '../../../src/pki/issue.ts';
+import * as x509 from '../../../src/pki/x509.ts';
+
+const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+
+export async function specialCertificate(
+  authority: KeyPair,
+  { startsAt, endsAt }: Lifetime,
+  extensions: x509.Extension[],
+): Promise<KeyPair> {
+  const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
+  const der = Buffer.from(authority.key.replaceAll(/-----[^-]+-----|\s/g, ''), 'base64');
+  const issued = await x509.X509CertificateGenerator.create({
+    subject: [{ CN: ['special'] }],
+    issuer: new x509.X509Certificate(authority.certificate).subjectName,
+    publicKey: keys.publicKey,
+    signingKey: await webcrypto.subtle.importKey('pkcs8', der, algorithm, false, ['sign']),
+    notBefore: new Date(startsAt),
+    notAfter: new Date(endsAt),
+    signingAlgorithm: algorithm,
+    extensions,
+  });
+  const key = KeyObject.from(keys.privateKey).export({ type: 'pkcs8', format: 'pem' }).toString();
+  return { certificate: `${issued.toString('pem')}\n`, key };
+}
+
+/** As after a copy that was cut off. */
+export const damaged = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';

@@ -1,0 +1,56 @@
+// What tests of stores write, and how they look at what comes back.
+import { createHash } from 'node:crypto';
+import { expect } from '@jest/globals';
+import type { StoreCode } from '../../../src/errors.ts';
+
+export const megabytes = 1_000_000;
+
+/** The words of a store have no URL. */
+export const failed = (code: StoreCode) => ({
+  name: 'StoreError',
+  code,
+  message: expect.stringMatching(/^(?!.*:\/\/).{5,150}$/),
+});
+
+export async function* bytesOf(...texts: readonly string[]): AsyncGenerator<Uint8Array> {
+  for (const text of texts) yield Buffer.from(text);
+}
+
+/** The same bytes each time. Some pieces are empty, and some larger than a part. */
+export async function* pieces(size: number): AsyncGenerator<Uint8Array> {
+  const sizes = [1, 65_537, 0, 9 * megabytes, 300_001, 8 << 20];
+  for (let [sent, turn] = [0, 0]; sent < size; turn += 1) {
+    const piece = Buffer.alloc(Math.min(sizes[turn % sizes.length] ?? 1, size - sent), `piece ${turn} `);
+    yield piece;
+    sent += piece.length;
+  }
+}
+
+export async function* failing(size: number, failure: Error): AsyncGenerator<Uint8Array> {
+  yield* pieces(size);
+  throw failure;
+}
+
+/** A body that waits until the test lets it go on. With three parts and more, the store has the first by then. */
+export function interrupted(size: number) {
+  const [near, end] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  async function* body(): AsyncGenerator<Uint8Array> {
+    yield* pieces(size);
+    near.resolve();
+    await end.promise;
+    yield* pieces(size);
+  }
+  return { body: body(), reached: near.promise, goOn: end.resolve };
+}
+
+export async function digest(body: AsyncIterable<Uint8Array>): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const piece of body) hash.update(piece);
+  return hash.digest('hex');
+}
+
+export async function textOf(body: AsyncIterable<Uint8Array>): Promise<string> {
+  let text = '';
+  for await (const piece of body) text += Buffer.from(piece).toString();
+  return text;
+}

@@ -1,0 +1,186 @@
+// Observations of a copy that is ready to switch, and modifiers for each stage of its switch. The source has the Pods old-0 and old-1 behind Service old.
+import type { CopyState, FeederState, SourceState, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
+import { switchID } from '../../../src/controllers/cluster/assess/standby/switch.ts';
+import { movedSelector } from '../../../src/controllers/cluster/gates/standby/clients.ts';
+import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
+import type {
+  OldCluster,
+  OldObjects,
+  OldPod,
+  OldService,
+} from '../../../src/controllers/cluster/observed/standby/source-objects.ts';
+import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
+import { etcdClusters } from '../../../src/crd/kinds.ts';
+import { switchFinalizer } from '../../../src/crd/labels.ts';
+import type { StandbyPhase } from '../../../src/crd/schema/phases.ts';
+import type { SwitchStatus } from '../../../src/crd/schema/switch.ts';
+import type { ObjectMeta } from '../../../src/kube/objects.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
+import { cluster } from '../../unit/controllers/cluster/desired/example.ts';
+import { clusterID, now, observed, pod, withStatus, type MemberModifier, type Modifier } from './observed.ts';
+import { restartSpec } from '../loop/operations.ts';
+
+const time = rfc3339(now);
+const origin = { clusterID: 'a0', revision: '70', term: '2' };
+const oldNames = ['old-0', 'old-1'];
+const addressOf = (index: number): string => `10.9.0.${String(index)}`;
+
+const follower: MemberModifier = (m) => {
+  const copyOf = JSON.stringify({ base: 'b', clusterID: 'a0', revision: 50, term: 2 });
+  return pod({ inQuorum: false, ready: false })({
+    ...m,
+    latch: { ...m.latch, standby: 'Follows', restored: '{}', copyOf },
+  });
+};
+
+const stateOf = (o: Observed): FeederState => ({
+  number: 1,
+  run: 'r',
+  time,
+  source: {
+    ...origin,
+    time,
+    version: '3.5.21',
+    size: 1,
+    hasAuth: false,
+    alarms: [],
+    fencedFor: [],
+    members: [],
+    findings: [],
+  },
+  answering: oldNames.map((memberID, index) => ({ address: addressOf(index), url: 'http://old:2379', memberID })),
+  copy: {
+    base: 'b',
+    members: o.members.map(({ name }) => ({ name, revision: '70' })),
+    revision: '70',
+    completeTime: time,
+    compared: { revision: '60', time },
+    hasUsers: true,
+  },
+});
+
+const oldObjects: OldObjects = {
+  services: [{ name: 'old', uid: 'old', type: 'Address', selector: { app: 'old' }, targets: ['client'], owners: [] }],
+  pods: oldNames.map((name, index) => ({
+    name,
+    uid: name,
+    addresses: [addressOf(index)],
+    hasNodeAddress: false,
+    ready: true,
+    deleting: false,
+    hasPVC: true,
+    behind: ['old'],
+  })),
+};
+
+export function readyCopy(...modifiers: readonly Modifier[]): Observed {
+  const base = observed(withStatus({ standby: { phase: 'Following', sourceClusterID: 'a0' } }), following());
+  const feeder = { name: 'f', uid: 'f', number: 1, deleting: false, createdAt: 0, madeFrom: '' };
+  const ready: Observed = {
+    ...base,
+    members: base.members.map(follower),
+    membership: { known: false, why: 'a copy has no leader' },
+    standby: { phase: 'Following', pods: [{ ...feeder, running: { ip: '10.0.0.9', since: 0 } }], state: stateOf(base) },
+    old: oldObjects,
+  };
+  return modifiers.reduce((o, modify) => modify(o), ready);
+}
+
+export const following =
+  (services = ['old'], url = 'http://old:2379'): Modifier =>
+  (o) => {
+    const standby: EtcdClusterSpec['standby'] = {
+      source: 'Endpoints',
+      endpoints: { urls: [url], username: 'root' },
+      services,
+    };
+    return { ...o, cluster: { ...o.cluster, spec: { ...o.cluster.spec, standby } } };
+  };
+
+export const withMetadata =
+  (changes: ObjectMeta): Modifier =>
+  (o) => ({ ...o, cluster: { ...o.cluster, metadata: { ...o.cluster.metadata, ...changes } } });
+
+export const feederSays =
+  (change: (state: FeederState) => Partial<FeederState>): Modifier =>
+  (o) =>
+    o.standby?.state === undefined
+      ? o
+      : { ...o, standby: { ...o.standby, state: { ...o.standby.state, ...change(o.standby.state) } } };
+
+export const noFeeder: Modifier = (o) => (o.standby ? { ...o, standby: { phase: o.standby.phase, pods: [] } } : o);
+
+export const sourceIs = (changes: Partial<SourceState>): Modifier =>
+  feederSays(({ source }) => (source === undefined ? {} : { source: { ...source, ...changes } }));
+
+export const copyIs = (change: (copy: CopyState) => CopyState): Modifier =>
+  feederSays(({ copy }) => (copy === undefined ? {} : { copy: change(copy) }));
+
+export const oldAre =
+  (change: (old: OldObjects) => Partial<OldObjects>): Modifier =>
+  (o) => ({ ...o, old: { ...(o.old ?? oldObjects), ...change(o.old ?? oldObjects) } });
+
+export const oldService = (changes: Partial<OldService>): Modifier =>
+  oldAre(({ services }) => ({ services: services.map((each) => ({ ...each, ...changes })) }));
+
+/** Default: all of them. */
+export const oldPods = (changes: Partial<OldPod>, only?: string): Modifier =>
+  oldAre(({ pods }) => ({
+    pods: pods.map((each) => ((only ?? each.name) === each.name ? { ...each, ...changes } : each)),
+  }));
+
+export const statefulSet = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'old', uid: 'set' };
+
+/** The source is an EtcdCluster, and owns its Service and its Pods. */
+export function ofOurs(changes: Partial<OldCluster> = {}): Modifier {
+  const owner = { apiVersion: etcdClusters.apiVersion, kind: etcdClusters.kind, name: 'old', uid: 'source' };
+  const source = {
+    namespace: cluster.namespace,
+    name: 'old',
+    uid: 'source',
+    isPaused: true,
+    isNoted: false,
+    ...changes,
+  };
+  return (o) => oldAre(() => ({ cluster: source }))(oldPods({ owner })(oldService({ owners: [owner] })(o)));
+}
+
+export const moved = oldService({ selector: movedSelector(cluster) });
+
+export const asked =
+  (id = clusterID): Modifier =>
+  (o) => {
+    const spec = restartSpec({ type: 'Switch', clusterID: id });
+    return { ...o, tasks: [{ operation: 'go', createdAt: now, accepted: true, acceptedAt: now, spec }] };
+  };
+
+export const note: SwitchStatus = {
+  operation: 'go',
+  askedTime: time,
+  startTime: time,
+  pods: oldNames.map((name) => ({ name, uid: name })),
+};
+
+/** The operator has written this phase. `feeder`: what the feeder says about the switch. Default: it has had no order. */
+export const inPhase =
+  (phase: StandbyPhase, feeder?: Partial<SwitchState>, noted: Partial<SwitchStatus> = {}): Modifier =>
+  (o) => {
+    const state = { operation: switchID(note), phase: 'Fencing' as const, raisedAgain: 0, ...feeder };
+    return [
+      asked(),
+      withMetadata({ finalizers: [switchFinalizer] }),
+      withStatus({ standby: { phase, sourceClusterID: 'a0' }, switch: { ...note, ...noted } }),
+      feederSays(() => (feeder === undefined ? {} : { switch: state })),
+    ].reduce((all, modify) => modify(all), o.standby ? { ...o, standby: { ...o.standby, phase } } : o);
+  };
+
+export const takenOver = (noted: Partial<SwitchStatus> = {}): Modifier =>
+  inPhase('TakenOver', { phase: 'TakenOver', revision: '70' }, { revision: 70, takeoverTime: time, ...noted });
+
+export const after =
+  (seconds: number): Modifier =>
+  (o) => ({ ...o, now: o.now + seconds * 1000 });
+
+export const eachMember =
+  (modify: MemberModifier): Modifier =>
+  (o) => ({ ...o, members: o.members.map(modify) });

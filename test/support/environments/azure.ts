@@ -1,0 +1,53 @@
+// Azurite behind a faulty proxy.
+import { BlobServiceClient, StorageSharedKeyCredential, type ContainerClient } from '@azure/storage-blob';
+import type { Destination } from '../../../src/crd/schema/destination.ts';
+import type { FaultyGround } from '../../contract/stores/outages.contract.ts';
+import { azurite } from './azurite.ts';
+import { FaultyProxy } from './faulty-proxy.ts';
+import { bucket, startServer } from './store.ts';
+
+export interface AzureGround extends FaultyGround {
+  /** For what the agent never does. */
+  readonly container: ContainerClient;
+}
+
+export const account = { accountName: 'account', accountKey: Buffer.from('the key of the account').toString('base64') };
+export const sharedKey = new StorageSharedKeyCredential(account.accountName, account.accountKey);
+
+export async function azureGround(): Promise<AzureGround> {
+  const program = await azurite();
+  const server = await startServer((port, folder) => [
+    'env',
+    `AZURITE_ACCOUNTS=${account.accountName}:${account.accountKey}`,
+    process.execPath,
+    program,
+    '--silent',
+    '--skipApiVersionCheck',
+    '--disableTelemetry',
+    '--blobHost=127.0.0.1',
+    `--blobPort=${port}`,
+    `--location=${folder}`,
+  ]);
+  const proxy = await FaultyProxy.start();
+  proxy.target = server.port;
+  const urlOf = ({ port }: { readonly port: number }): string => `http://127.0.0.1:${port}/${account.accountName}`;
+  const { containerClient } = await new BlobServiceClient(urlOf(server), sharedKey).createContainer(bucket);
+  const at = (container: string): Destination => ({
+    type: 'Azure',
+    azure: { serviceURL: urlOf(proxy), container, credentialsSecret: 'credentials' },
+  });
+  return {
+    destination: at(bucket),
+    missing: at('missing'),
+    credentials: account,
+    wrong: { accountKey: Buffer.from('another key').toString('base64') },
+    cleans: false,
+    stop: server.stop,
+    close: async () => void (await Promise.all([proxy.close(), server.close()])),
+    proxy,
+    container: containerClient,
+    isPart: ({ url }) => /comp=block(&|$)/.test(url),
+    isLast: ({ url }) => url.includes('comp=blocklist'),
+    isDownload: ({ method, url }) => method === 'GET' && !url.includes('comp='),
+  };
+}

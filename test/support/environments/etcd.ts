@@ -1,0 +1,282 @@
+// What the contract suite stands on: places where an etcd can be started, stopped, frozen and wiped, with a real etcd or the fake behind.
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { create } from '@bufbuild/protobuf';
+import { Client, credentials, Metadata } from '@grpc/grpc-js';
+import { defragmentsAtStart, etcdArguments, type EtcdOptions } from '../../../src/etcd/arguments.ts';
+import { createEtcd } from '../../../src/etcd/client.ts';
+import type { Alarm, Etcd } from '../../../src/etcd/etcd.ts';
+import { AlarmRequest_AlarmAction, AlarmRequestSchema, AlarmType, Maintenance } from '../../../src/etcd/gen/rpc_pb.ts';
+import { ticketVariables, type Ticket } from '../../../src/etcd/ticket.ts';
+import type { TLSOptions } from '../../../src/etcd/tls-arguments.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
+import { unary } from '../../../src/etcd/wire.ts';
+import { binaries, ensurePrograms } from '../../../tools/build/binaries.ts';
+import { versions } from '../../../tools/build/catalog.mjs';
+import { earlyEtcdRecipe } from '../../../tools/build/recipe.mjs';
+import { FakeEtcd } from '../fakes/etcd.ts';
+import { FakeDisk } from '../fakes/raft.ts';
+import { freeze, pidOf } from './freeze.ts';
+
+/** An address of its own, and a disk. */
+export interface Place {
+  readonly name: string;
+  readonly host: string;
+  readonly serverName: string;
+  readonly peerURL: string;
+  /** Only for a real etcd. */
+  readonly secured?: TLSOptions;
+}
+
+export interface Ground {
+  readonly etcd: Etcd;
+  readonly version: string;
+  place(name: string): Place;
+  /** `version`: another one than that of the ground, of those in tools/versions.json. */
+  start(place: Place, ticket: Ticket, options?: Partial<EtcdOptions>, version?: string): void;
+  /** At once, as by a power cut. */
+  stop(place: Place): Promise<void>;
+  /** As by its kubelet: it writes what it has in hand first. */
+  quit(place: Place): Promise<void>;
+  /** Resolves once it answers nothing any more. */
+  freeze(place: Place): Promise<void>;
+  thaw(place: Place): void;
+  wipe(place: Place): Promise<void>;
+  /** The last words of a process that ended by itself with an error; undefined while it runs. */
+  ended(place: Place): string | undefined;
+  /** The last of what it wrote to its log. */
+  said(place: Place): string;
+  raiseAlarm(place: Place, alarm: Alarm): Promise<void>;
+  write(place: Place, key: string): Promise<void>;
+  compact(place: Place, revision: bigint): Promise<void>;
+  /** Changes the value of this key on the disk of a member. One that runs reads it from then on. */
+  damage(place: Place, key: string): Promise<void>;
+  /** Writes until its quota is used up: to one key again and again, or to others each time. */
+  fill(place: Place, keys?: 'one key' | 'many keys'): Promise<void>;
+  /** A moment passes. */
+  pass(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface RealGround extends Ground {
+  /** Has the data directory of each place, with the name of the place. */
+  readonly folder: string;
+}
+
+const defaults: EtcdOptions = { autoCompaction: { mode: 'Periodic', period: '5m' }, checkAtBoot: true };
+
+export function fakeGround(version: string): Ground {
+  const etcd = new FakeEtcd();
+  // Small databases are defragmented when the call returns.
+  etcd.space.ticks = 0;
+  const disks = new Map<string, FakeDisk>();
+  const diskOf = (place: Place) => {
+    const disk = disks.get(place.name) ?? new FakeDisk();
+    disks.set(place.name, disk);
+    return disk;
+  };
+  return {
+    etcd,
+    version,
+    place: (name) => placeAt(name, name),
+    start({ name, host, peerURL }, ticket, options = {}, other = version) {
+      const { ETCD_INITIAL_CLUSTER: initialCluster = '' } = ticketVariables(ticket);
+      const member = { version: other, name, peerURL, clientURL: peerURL, dataDir: '' };
+      const { variables } = etcdArguments({ ...member, options: { ...defaults, ...options } });
+      const disk = diskOf({ name, host, peerURL, serverName: name });
+      etcd.start({
+        name,
+        host,
+        peerURL,
+        initialCluster,
+        state: ticket.state,
+        token: ticket.token,
+        disk,
+        version: other,
+        snapshotCount: Number(variables['ETCD_SNAPSHOT_COUNT'] ?? 10_000),
+        defragments: defragmentsAtStart(variables),
+      });
+    },
+    stop: async ({ host }) => etcd.stop(host),
+    quit: async ({ host }) => etcd.stop(host),
+    freeze: async ({ host }) => etcd.cutOff(host),
+    thaw: ({ host }) => etcd.reconnect(host),
+    wipe: async (place) => etcd.wipe(diskOf(place)),
+    ended: ({ host }) => etcd.exits.get(host),
+    said: () => '',
+    raiseAlarm: async ({ host }, alarm) => etcd.raiseAlarm(host, alarm),
+    async fill(place, keys) {
+      const full = Number((await etcd.status(place)).dbSizeQuota ?? 2n ** 31n);
+      etcd.fill(place.host, keys === 'one key' ? { live: Math.floor(full / 10), old: full } : { live: full, old: 0 });
+      await etcd.write(place, 'filling').catch(() => undefined);
+    },
+    write: async (place, key) => void (await etcd.write(place, key)),
+    compact: async (place, revision) => etcd.compact(place, revision),
+    async damage(place, key) {
+      diskOf(place).damage = key;
+    },
+    pass: async () => etcd.tick(),
+    close: async () => undefined,
+  };
+}
+
+/** Real processes, each at a loopback address of its own with etcd's usual ports. Builds what is not built yet. */
+export async function realEtcd(minor: Minor, ...others: readonly Minor[]): Promise<RealGround> {
+  return realGround(versions.etcd[minor], await programsOf([minor, ...others]));
+}
+
+async function programsOf(minors: readonly Minor[]): Promise<Map<string, string>> {
+  const programs = new Map<string, string>();
+  for (const each of minors) {
+    const build = `etcd-${each}` as const;
+    const built = await binaries([build], (line) => process.stderr.write(`${line}\n`));
+    programs.set(versions.etcd[each], built(build, 'etcd'));
+  }
+  return programs;
+}
+
+/** An early patch of 3.4. Members can also start with the later one, and with these minors. */
+export async function earlyEtcd(...others: readonly Minor[]): Promise<RealGround> {
+  const [folder = ''] = await ensurePrograms([earlyEtcdRecipe()], () => undefined);
+  const programs = await programsOf(['3.4', ...others]);
+  return realGround(versions.prebuilt.etcd, programs.set(versions.prebuilt.etcd, join(folder, 'etcd')));
+}
+
+async function realGround(version: string, programs: ReadonlyMap<string, string>): Promise<RealGround> {
+  const folder = await mkdtemp(join(tmpdir(), 'etcd-contract-'));
+  const etcd = createEtcd();
+  const running = new Map<string, Process>();
+  const processAt = (place: Place) => {
+    const found = running.get(place.host);
+    if (found === undefined) throw new Error(`nothing was started at ${place.name}`);
+    return found;
+  };
+  return {
+    etcd,
+    version,
+    folder,
+    place: (name) => placeAt(name, loopback()),
+    start(place, ticket, options = {}, other = version) {
+      const { name, host, peerURL, secured: tls } = place;
+      const clientURL = `${tls?.client === 'Require' ? 'https' : 'http'}://${host}:2379`;
+      const dataDir = join(folder, name);
+      const urls = { peerURL, clientURL, ...(tls === undefined ? {} : { tls }) };
+      const member = { version: other, name, ...urls, dataDir, listenHost: host };
+      const { args, variables, unsupported } = etcdArguments({ ...member, options: { ...defaults, ...options } });
+      if (unsupported.length > 0) throw new Error(unsupported.join('\n'));
+      running.set(
+        host,
+        launch(
+          programs.get(other) ?? '',
+          args,
+          ticketVariables({ ...ticket, options: { ...ticket.options, ...variables } }),
+        ),
+      );
+    },
+    stop: (place) => end(processAt(place), 'SIGKILL'),
+    quit: (place) => end(processAt(place), 'SIGTERM'),
+    freeze: (place) => freeze(pidOf(processAt(place).child)),
+    thaw: (place) => void processAt(place).child.kill('SIGCONT'),
+    wipe: ({ name }) => rm(join(folder, name), { recursive: true, force: true }),
+    ended: (place) => processAt(place).words,
+    said: (place) => processAt(place).said,
+    raiseAlarm,
+    fill,
+    write: (place, key) => post(place, 'put', { key: base64(key), value: base64(valueOf(key)) }),
+    compact: (place, revision) => post(place, 'compaction', { revision: String(revision), physical: true }),
+    async damage({ name }, key) {
+      await using file = await open(join(folder, name, 'member/snap/db'), 'r+');
+      const [data, value] = [await file.readFile('latin1'), valueOf(key)];
+      if (!data.includes(value)) throw new Error(`${name} has no value of ${key} on its disk`);
+      for (let at = data.indexOf(value); at >= 0; at = data.indexOf(value, at + 1))
+        await file.write(value.toUpperCase(), at, 'latin1');
+    },
+    pass: () => delay(100),
+    async close() {
+      etcd.close();
+      await Promise.all([...running.values()].map((each) => end(each, 'SIGKILL')));
+      await rm(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+interface Process {
+  readonly child: ChildProcess;
+  readonly gone: Promise<unknown>;
+  words: string | undefined;
+  said: string;
+  stopped: boolean;
+}
+
+function launch(program: string, args: readonly string[], variables: Readonly<Record<string, string>>): Process {
+  // It must not outlive the test, however that ends.
+  const command = ['--pdeathsig', 'KILL', program, ...args];
+  const child = spawn('setpriv', command, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...variables } });
+  const launched: Process = { child, gone: once(child, 'close'), words: undefined, said: '', stopped: false };
+  child.stderr
+    ?.setEncoding('utf8')
+    .on('data', (text: string) => (launched.said = (launched.said + text).slice(-50_000)));
+  child.on('close', (code, signal) => {
+    if (launched.stopped || code === 0) return;
+    const { said } = launched;
+    launched.words = `exit ${code ?? signal}: ${said}`;
+    // A test may expect an exit, but neither of these; what fails next would not say why. Except that etcd panics when it is asked
+    // for its status between its removal and its end, and when 3.6 finds a request of the v2 API in its log.
+    const isExpected = /failed to find local ID in cluster members|detected disallowed v2 WAL/.test(said);
+    const panicked = said.includes('"level":"panic"') && !isExpected;
+    if (signal !== null || panicked) process.stderr.write(`etcd ended, ${launched.words}\n`);
+  });
+  return launched;
+}
+
+async function end(running: Process, signal: 'SIGKILL' | 'SIGTERM'): Promise<void> {
+  running.stopped = true;
+  running.child.kill(signal);
+  await running.gone;
+}
+
+async function raiseAlarm(place: Place, { memberID = 0n, type }: Alarm): Promise<void> {
+  const client = new Client(`${place.host}:2379`, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
+  const request = create(AlarmRequestSchema, {
+    action: AlarmRequest_AlarmAction.ACTIVATE,
+    memberID,
+    alarm: type === 'CORRUPT' ? AlarmType.CORRUPT : AlarmType.NOSPACE,
+  });
+  await unary(client, Maintenance.method.alarm, request, { deadline: Date.now() + 5000, metadata: new Metadata() });
+  client.close();
+}
+
+/** Found nowhere else in the file of a database. */
+const valueOf = (key: string): string => `the value of ${key}`;
+
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
+
+/** By etcd's own HTTP gateway: the operator itself never writes a key. */
+async function post({ name, host }: Place, call: string, body: object): Promise<void> {
+  const answer = await fetch(`http://${host}:2379/v3/kv/${call}`, { method: 'POST', body: JSON.stringify(body) });
+  if (!answer.ok) throw new Error(`${call} at ${name}: ${await answer.text()}`);
+}
+
+async function fill(place: Place, keys: 'one key' | 'many keys' = 'many keys'): Promise<void> {
+  const value = Buffer.alloc(1024 * 1024).toString('base64');
+  for (let n = 0; n < 16; n += 1) {
+    const body = JSON.stringify({ key: base64(keys === 'one key' ? 'fill' : `fill-${n}`), value });
+    const answer = await fetch(`http://${place.host}:2379/v3/kv/put`, { method: 'POST', body });
+    if (!answer.ok && (await answer.text()).includes('database space exceeded')) return;
+  }
+  throw new Error(`${place.name} took 16 MiB, whatever its quota`);
+}
+
+function placeAt(name: string, host: string): Place {
+  return { name, host, serverName: name, peerURL: `http://${host}:2380` };
+}
+
+/** One of sixteen million addresses, so that two runs side by side don't meet. */
+function loopback(): string {
+  const byte = () => 1 + Math.floor(Math.random() * 254);
+  return `127.${byte()}.${byte()}.${byte()}`;
+}

@@ -1,0 +1,150 @@
+// A proxy on loopback in front of the server of a store. It passes each request on as it is, unless the test has a fault for it.
+import { once } from 'node:events';
+import { createServer, request, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import type { Server, ServerResponse } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
+import type { Server as NetServer } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import type { KeyPair } from '../../../src/pki/certificate.ts';
+
+export interface Seen {
+  readonly method: string;
+  /** Path and query. */
+  readonly url: string;
+  readonly headers: IncomingHttpHeaders;
+  /** Of the body. */
+  readonly size: number;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string;
+}
+
+/** The store gets the request, and the client its answer, but not as they were. */
+export interface Change {
+  /** The store gets this request. */
+  readonly instead?: Seen;
+  /** The client gets so many bytes of the body. */
+  readonly after?: number;
+  /** What follows these bytes. With `end`, the answer has no Content-Length and looks whole. Default: reset. */
+  readonly next?: 'reset' | 'end' | 'silence';
+}
+
+/** With `lostAnswer`, the store does what it is asked, and then the connection breaks. The other words and an Answer keep the request from it. */
+export type Fault = 'reset' | 'silence' | 'lostAnswer' | Answer | Change;
+export type Faults = (seen: Seen) => Fault | undefined;
+export type Matches = (seen: Seen) => boolean;
+
+export class FaultyProxy {
+  /** The port of the store. */
+  target = 0;
+  port = 0;
+  fault: Faults = () => undefined;
+  readonly seen: Seen[] = [];
+  connections = 0;
+  readonly #server: Server;
+
+  /** With a certificate, the proxy speaks TLS to its clients. */
+  static async start(tls?: KeyPair): Promise<FaultyProxy> {
+    const proxy = new FaultyProxy(tls);
+    proxy.port = await listen(proxy.#server);
+    return proxy;
+  }
+
+  private constructor(tls: KeyPair | undefined) {
+    this.#server = tls === undefined ? createServer() : createSecureServer({ cert: tls.certificate, key: tls.key });
+    this.#server.on('connection', () => (this.connections += 1));
+    this.#server.on('request', (incoming, response) => {
+      this.#serve(incoming, response).catch(() => response.destroy());
+    });
+  }
+
+  /** As it was at its start. */
+  mend(): void {
+    this.fault = () => undefined;
+    this.seen.length = 0;
+    this.connections = 0;
+  }
+
+  async close(): Promise<void> {
+    const closed = once(this.#server.close(), 'close');
+    this.#server.closeAllConnections();
+    await closed;
+  }
+
+  async #serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { method = '', url = '', headers } = incoming;
+    const body = await buffer(incoming);
+    const seen = { method, url, headers, size: body.length };
+    this.seen.push(seen);
+    const fault = this.fault(seen) ?? {};
+    if (fault === 'silence') return;
+    if (fault === 'reset') return void response.destroy();
+    if (fault === 'lostAnswer') {
+      await buffer(await this.#pass(seen, body));
+      response.destroy();
+    } else if ('status' in fault) response.writeHead(fault.status, fault.headers).end(fault.body);
+    else await answerWith(await this.#pass(fault.instead ?? seen, body), response, fault);
+  }
+
+  /** With the header Host of the client, which is signed. */
+  #pass({ method, url: path, headers }: Seen, body: Buffer): Promise<IncomingMessage> {
+    const options = { host: '127.0.0.1', port: this.target, method, path, headers };
+    return new Promise((resolve, reject) => {
+      request({ ...options, agent: false }, resolve)
+        .on('error', reject)
+        .end(body);
+    });
+  }
+}
+
+async function answerWith(answer: IncomingMessage, response: ServerResponse, change: Change): Promise<void> {
+  const { after = Infinity, next = 'reset' } = change;
+  const hidden = ['connection', ...(next === 'end' ? ['content-length'] : [])];
+  response.writeHead(answer.statusCode ?? 502, omit(answer.headers, hidden));
+  response.once('close', () => answer.destroy());
+  let left = after;
+  for await (const piece of answer as AsyncIterable<Buffer>) {
+    await new Promise((resolve) => response.write(piece.subarray(0, Math.min(left, piece.length)), resolve));
+    left -= piece.length;
+    if (left < 0) break;
+  }
+  if (left >= 0 || next === 'end') response.end();
+  else if (next === 'reset') response.destroy();
+}
+
+const omit = (headers: IncomingHttpHeaders, names: readonly string[]): IncomingHttpHeaders =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => !names.includes(name)));
+
+/** On a free port of loopback. */
+export async function listen(server: NetServer): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = server.address();
+  if (address === null || typeof address === 'string') throw new Error('the server has no port');
+  return address.port;
+}
+
+export const always: Matches = () => true;
+
+/** For the first requests that match. */
+export function times(count: number, matches: Matches, fault: Fault): Faults {
+  let left = count;
+  return (seen) => (matches(seen) && (left -= 1) >= 0 ? fault : undefined);
+}
+
+/** For all requests, from the first one that matches until the time is over. */
+export function during(milliseconds: number, matches: Matches, fault: Fault): Faults {
+  let end: number | undefined;
+  return (seen) => {
+    if (matches(seen)) end ??= performance.now() + milliseconds;
+    return end !== undefined && performance.now() < end ? fault : undefined;
+  };
+}
+
+/** Of the requests that match, those with these numbers. The first has number 1. */
+export function numbered(matches: Matches, ...numbers: readonly number[]): Matches {
+  let count = 0;
+  return (seen) => matches(seen) && numbers.includes((count += 1));
+}

@@ -1,0 +1,69 @@
+// What a user with the role `edit` can create in one namespace: very many objects of each kind that the operator watches, each with very
+// large annotations. The API server stores one character in their place, and a proxy expands it: that saves gigabytes in the server.
+import {
+  etcdClusters,
+  etcdOperations,
+  etcdSnapshots,
+  etcdSnapshotSchedules,
+  etcdUsers,
+} from '../../../src/crd/kinds.ts';
+import { labels } from '../../../src/crd/labels.ts';
+import type { Kube, Name } from '../../../src/kube/kube.ts';
+import {
+  budgets,
+  claims,
+  configMaps,
+  networkPolicies,
+  pods,
+  services,
+  type Kind,
+  type KubeObject,
+} from '../../../src/kube/objects.ts';
+
+/** Go writes it into JSON as it is, and no other text has it. */
+const placeholder = '\u007f';
+
+const padding = Buffer.alloc(250_000, 'x');
+
+export async function* expanded(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  for await (const chunk of chunks) {
+    let from = 0;
+    for (let at = chunk.indexOf(placeholder); at >= 0; at = chunk.indexOf(placeholder, from)) {
+      yield* [chunk.subarray(from, at), padding];
+      from = at + 1;
+    }
+    yield chunk.subarray(from);
+  }
+}
+
+/** Object number `n` of each kind. Every second one belongs to the first cluster, and every second EtcdUser names `foreign`. */
+function objectsOf(namespace: string, n: number, foreign: Name): readonly (readonly [Kind<KubeObject>, object])[] {
+  const name = `flood-${String(n)}`;
+  const clusterName = n % 2 === 0 ? 'flood-0' : name;
+  const plain = { namespace, name, annotations: { 'example.com/note': placeholder } };
+  const ours = { [labels.managedBy]: 'etcd-operator', [labels.cluster]: clusterName };
+  const labelled = { ...plain, name: `${name}-other`, labels: ours };
+  const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'snapshots' } };
+  const schedule = { clusterName, schedule: '0 2 1 1 *', template: { spec: { destination } } };
+  const user = { cluster: n % 2 === 0 ? foreign : { name }, permissions: [{ access: 'ReadWrite', prefix: '/a/' }] };
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  return [
+    [etcdClusters, { metadata: plain, spec: { size: 1 } }],
+    [etcdOperations, { metadata: plain, spec: { clusterName, type: 'Defragment' } }],
+    [etcdSnapshots, { metadata: plain, spec: { clusterName, destination } }],
+    [etcdSnapshotSchedules, { metadata: plain, spec: schedule }],
+    [etcdUsers, { metadata: plain, spec: user }],
+    [pods, { metadata: labelled, spec: { containers: [{ name: 'a', image: 'a' }] } }],
+    [claims, { metadata: labelled, spec: claim }],
+    [configMaps, { metadata: { ...labelled, name: `${name}-grants` } }],
+    [services, { metadata: labelled, spec: { clusterIP: 'None' } }],
+    [networkPolicies, { metadata: labelled, spec: { podSelector: {} } }],
+    [budgets, { metadata: labelled, spec: { maxUnavailable: 1 } }],
+  ];
+}
+
+/** Creates the objects with the numbers from `first` up to before `end`. */
+export async function flood(kube: Kube, namespace: string, [first, end]: readonly [number, number], foreign: Name) {
+  for (let n = first; n < end; n += 1)
+    await Promise.all(objectsOf(namespace, n, foreign).map(([kind, object]) => kube.create(kind, object)));
+}

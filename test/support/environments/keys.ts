@@ -1,0 +1,67 @@
+// The agents of RestoreKeys and ListChanges beside a real etcd and its recorder.
+import { join } from 'node:path';
+import type { ListChangesTask, RestoreKeysTask } from '../../../src/agent/protocol/keys-task.ts';
+import { listChanges } from '../../../src/agent/keys/list-changes.ts';
+import { restoreKeys, type RestoreKeysTools } from '../../../src/agent/keys/restore-keys.ts';
+import type { Changes, Outcome } from '../../../src/crd/schema/keys.ts';
+import { base64, gateway } from './gateway.ts';
+import type { Recording } from './recording.ts';
+
+export function keysTools(recording: Recording): RestoreKeysTools {
+  const quiet = { progress: () => undefined, stopping: new AbortController().signal, now: Date.now };
+  return { ...quiet, store: recording.store, identities: '', identity: () => recording.identity() };
+}
+
+function ofHistory({ task: { cluster, earlierIDs, destination } }: Recording) {
+  return { cluster, earlierIDs, destination, askedTime: new Date().toISOString(), delayMs: 0 };
+}
+
+/** `revision`: of the moment. */
+export const keysTask = (recording: Recording, prefix: string, revision: bigint): RestoreKeysTask => ({
+  kind: 'RestoreKeys',
+  ...ofHistory(recording),
+  keys: { prefix },
+  moment: { target: 'Revision', revision: String(revision) },
+  overwrite: false,
+  endpoints: recording.task.endpoints,
+  shunned: [],
+  quota: 2 ** 31,
+  folder: join(recording.ground.folder, 'scratch'),
+});
+
+export async function compared(recording: Recording, task: RestoreKeysTask, tools = {}): Promise<Outcome> {
+  const answer = await restoreKeys(task, { ...keysTools(recording), ...tools });
+  if (!answer.ok || answer.outcome === undefined) throw new Error('no outcome');
+  return answer.outcome;
+}
+
+/** The task that follows the preview of this one. */
+export const previewed = async (recording: Recording, task: RestoreKeysTask): Promise<RestoreKeysTask> => ({
+  ...task,
+  previewRevision: (await compared(recording, task)).comparedRevision,
+});
+
+export async function changesOf(recording: Recording, asked: Partial<ListChangesTask>): Promise<Changes> {
+  await recording.stored();
+  const task = { kind: 'ListChanges', ...ofHistory(recording), key: '', ...asked } as const;
+  const answer = await listChanges(task, keysTools(recording));
+  if (!answer.ok || answer.changes === undefined) throw new Error('no changes');
+  return answer.changes;
+}
+
+const rangeOf = (prefix: string) => ({ key: base64(prefix), range_end: base64(`${prefix}\u{10ffff}`) });
+
+/** Deletes this key, and all that begin with it. Resolves to the revision. */
+export const remove = async ({ first }: Recording, prefix: string, token = ''): Promise<bigint> =>
+  BigInt((await gateway(first, 'kv/deleterange', rangeOf(prefix), token)).header.revision);
+
+/** The keys with this prefix, and their values. */
+export async function valuesOf({ first }: Recording, prefix: string, token = ''): Promise<Record<string, string>> {
+  const { kvs = [] }: { kvs?: { key: string; value?: string }[] } = await gateway(
+    first,
+    'kv/range',
+    rangeOf(prefix),
+    token,
+  );
+  return Object.fromEntries(kvs.map(({ key, value = '' }) => [atob(key), atob(value)]));
+}

@@ -1,0 +1,33 @@
+// Runs programs under a memory limit, as a kubelet does: in a cgroup, where the kernel kills a program that exceeds it.
+import { spawn, type ChildProcess } from 'node:child_process';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { makeCgroups, removeCgroups } from '../../../tools/cluster/cgroups.ts';
+import { cgroupMount, findHost } from '../../../tools/cluster/host.ts';
+import { cgroupOf } from '../../../tools/cluster/node.ts';
+
+export interface MemoryLimit {
+  spawn(program: string, args: readonly string[]): ChildProcess;
+  /** After its programs have ended. */
+  remove(): Promise<void>;
+}
+
+const layouts = {
+  v1: { mount: join(cgroupMount, 'memory'), limit: 'memory.limit_in_bytes' },
+  v2: { mount: cgroupMount, limit: 'memory.max' },
+};
+
+export async function memoryLimit(bytes: number): Promise<MemoryLimit> {
+  const [run, host] = [`limit-${String(process.pid)}`, findHost()];
+  const { mount, limit } = layouts[host.cgroup];
+  const folder = join(mount, cgroupOf(run), 'program');
+  await makeCgroups(run, host);
+  await mkdir(folder);
+  await writeFile(join(folder, limit), String(bytes));
+  const enter = 'echo $$ > "$0/cgroup.procs" && exec "$@"';
+  return {
+    spawn: (program, args) =>
+      spawn('sh', ['-c', enter, folder, program, ...args], { stdio: ['ignore', 'inherit', 'inherit'] }),
+    remove: () => removeCgroups(run),
+  };
+}

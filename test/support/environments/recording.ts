@@ -1,0 +1,237 @@
+// A real etcd with a recorder beside it, real snapshots as bases, and copies that real etcd makes of both.
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+import { holdingsIn } from '../../../src/agent/history/holdings.ts';
+import { entriesOf } from '../../../src/agent/history/reader.ts';
+import type { HistoryState, RecordTask } from '../../../src/agent/protocol/record-task.ts';
+import { Recorder, usualWaitingBytes, type RecordTools } from '../../../src/agent/history/record/recorder.ts';
+import { Requests } from '../../../src/agent/history/requests.ts';
+import { Shelf } from '../../../src/agent/history/shelf.ts';
+import { stretchesOf } from '../../../src/agent/history/stretches.ts';
+import { wayTo, type Moment } from '../../../src/agent/history/way.ts';
+import { readIdentity, writeIdentity } from '../../../src/agent/identity.ts';
+import { dataOf } from '../../../src/agent/protocol/names.ts';
+import { Copy } from '../../../src/agent/replay/copy.ts';
+import { takeSnapshot } from '../../../src/agent/snapshot/take-snapshot.ts';
+import { Call } from '../../../src/etcd/call.ts';
+import { createEtcd } from '../../../src/etcd/client.ts';
+import { Connection } from '../../../src/etcd/connection.ts';
+import { unknownIdentity, type Identity } from '../../../src/etcd/credentials.ts';
+import { toHex } from '../../../src/etcd/endpoint.ts';
+import { prepareCommand, replayCommand } from '../../../src/etcd/replay.ts';
+import { copyServerName, restorePaths } from '../../../src/etcd/restore.ts';
+import { snapshotOpener } from '../../../src/etcd/snapshot.ts';
+import type { Minor } from '../../../src/etcd/versions.ts';
+import { openStore } from '../../../src/stores/open.ts';
+import type { Store } from '../../../src/stores/store.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
+import { realEtcd, type Place, type RealGround } from './etcd.ts';
+import { base64, gateway } from './gateway.ts';
+import { allOf } from '../builders/histories.ts';
+import { runTool, startAlone } from './restores.ts';
+import { task as snapshotTask, toolsWith } from '../builders/snapshot-task.ts';
+
+const pace = { lookMs: 50, firstHashMs: Infinity, hashMs: Infinity, lineMs: 50, listMs: 100, againMs: 50 };
+
+export class Recording implements AsyncDisposable {
+  readonly ground: RealGround;
+  readonly minor: Minor;
+  members: readonly [Place, ...Place[]];
+  store: Store;
+  /** For members with TLS. */
+  identity: () => Promise<Identity> = () => unknownIdentity('agent');
+  /** The last line of the recorder. */
+  state: HistoryState | undefined;
+  clusterID = '';
+  #stop: (() => Promise<void>) | undefined;
+
+  private constructor(minor: Minor, ground: RealGround, store: Store) {
+    this.minor = minor;
+    this.ground = ground;
+    this.store = store;
+    this.members = [ground.place('a')];
+  }
+
+  /** Nothing runs yet. The store is a volume. */
+  static async open(minor: Minor, given?: RealGround): Promise<Recording> {
+    const ground = given ?? (await realEtcd(minor));
+    const volume = join(ground.folder, 'volume');
+    await mkdir(volume);
+    return new Recording(minor, ground, await openStore({ type: 'VolumeClaim' }, { volume, credentials: '', ca: '' }));
+  }
+
+  /** The cluster runs, and its history has a base. */
+  static async begun(minor: Minor, size = 1, tools: Partial<RecordTools> = {}): Promise<Recording> {
+    const recording = await Recording.open(minor);
+    recording.members = [recording.first, ...['b', 'c'].slice(0, size - 1).map((name) => recording.ground.place(name))];
+    await recording.startMembers();
+    recording.record({}, tools);
+    await recording.base();
+    return recording;
+  }
+
+  get first(): Place {
+    return this.members[0];
+  }
+
+  get task(): RecordTask {
+    const { destination, cluster } = snapshotTask;
+    const endpoints = [`${this.first.secured === undefined ? 'http' : 'https'}://${this.first.host}:2379`];
+    const rest = { earlierIDs: [], recipients: [], salt: 'salt', intervalMs: 100, keepMs: 3_600_000, divergent: [] };
+    return { kind: 'Record', cluster: { ...cluster, id: this.clusterID }, destination, endpoints, ...rest };
+  }
+
+  get shelf(): Shelf {
+    return new Shelf(this.store, snapshotTask.destination, snapshotTask.cluster);
+  }
+
+  startMember(place: Place): void {
+    this.ground.start(place, { state: 'new', members: this.members, token: 'source' });
+  }
+
+  async startMembers(): Promise<void> {
+    for (const place of this.members) this.startMember(place);
+    for (const place of this.members) await this.until(() => this.ground.etcd.members(place));
+    this.clusterID = toHex((await this.ground.etcd.status(this.first)).header.clusterID);
+  }
+
+  record(task: Partial<RecordTask> = {}, tools: Partial<RecordTools> = {}): void {
+    const stopping = new AbortController();
+    this.state = undefined;
+    const running = new Recorder(
+      { ...this.task, ...task },
+      {
+        store: this.store,
+        identity: () => this.identity(),
+        say: ({ history }) => (this.state = history),
+        stopping: stopping.signal,
+        waitingBytes: usualWaitingBytes,
+        // The test runs in the same process.
+        standStill: delay,
+        ...tools,
+        pace: { ...pace, ...tools.pace },
+      },
+    ).run();
+    this.#stop = () => (stopping.abort(), running);
+  }
+
+  /** As by SIGTERM. */
+  async stop(): Promise<void> {
+    await this.#stop?.();
+  }
+
+  /** Until it neither throws nor gives false. */
+  async until(works: () => unknown): Promise<void> {
+    for (const end = Date.now() + 45_000; ; await this.ground.pass()) {
+      try {
+        if ((await works()) !== false) return;
+        throw new Error(`${String(works)} stays false. The recorder says ${JSON.stringify(this.state)}`);
+      } catch (error) {
+        if (Date.now() > end) throw error;
+      }
+    }
+  }
+
+  /** The store has all writes so far, and the history reaches them. */
+  async stored(): Promise<void> {
+    const now = Date.now();
+    await this.until(() => Date.parse(this.state?.completeTime ?? '') > now);
+  }
+
+  /** Takes a snapshot when the recorder asks for one. */
+  async base(at = this.first): Promise<void> {
+    await this.until(() => this.state?.needsBaseSince !== undefined);
+    const name = await this.snapshot(at);
+    await this.until(() => this.state?.newestBase?.manifest === name);
+    // Times count from the second after the snapshot.
+    await this.until(
+      () => Date.parse(this.state?.until ?? '') >= Date.parse(this.state?.newestBase?.time ?? '') + 1000,
+    );
+  }
+
+  async snapshot(at = this.first): Promise<string> {
+    const findIdentity = () => this.identity();
+    const [etcd, tls] = [createEtcd({ findIdentity }), at.secured === undefined ? {} : { tls: 'agent' }];
+    const id = toHex((await etcd.status({ ...at, ...tls })).header.memberID);
+    const startTime = rfc3339(Date.now());
+    const task = {
+      ...snapshotTask,
+      snapshot: { ...snapshotTask.snapshot, uid: crypto.randomUUID() },
+      cluster: this.task.cluster,
+      member: { ...at, id, ...tls },
+      compression: 'None' as const,
+      startTime,
+    };
+    const tools = { ...toolsWith(this.store), etcd, openSnapshot: snapshotOpener(findIdentity), now: Date.now };
+    const answer = await takeSnapshot(task, tools).finally(() => etcd.close());
+    return answer.ok ? (answer.manifestName ?? '') : '';
+  }
+
+  /** Resolves to the revision. */
+  async put(key: string, value = key, more: object = {}, at = this.first): Promise<bigint> {
+    const { header } = await gateway(at, 'kv/put', { key: base64(key), value: base64(value), ...more });
+    return BigInt(header.revision);
+  }
+
+  async stretches() {
+    return stretchesOf(await this.shelf.listing());
+  }
+
+  /** Behind the base of this moment. */
+  async entries(moment: Moment = { target: 'Newest' }, identities = '') {
+    const way = wayTo(await this.stretches(), moment);
+    if (way.kind !== 'Way') throw new Error(`no way to this moment: ${way.kind}`);
+    const { base, stretch } = way;
+    return { base, entries: await allOf(entriesOf(this.shelf, { stretch, after: base.revision, moment, identities })) };
+  }
+
+  /** Real etcd replays the history. Returns what that etcd has then. */
+  async replayed(moment?: Moment, identities?: string) {
+    const { base, entries } = await this.entries(moment, identities);
+    const { host } = this.ground.place('copy');
+    const [folder, data] = [join(this.ground.folder, `restore-${host}`), join(this.ground.folder, `copy-${host}`)];
+    for (const own of [folder, data]) await mkdir(own);
+    const { snapshot } = restorePaths(folder);
+    await writeFile(snapshot, await buffer(this.store.read(dataOf(base.manifestName, base.manifest))));
+    const requests = new Requests(await holdingsIn(snapshot));
+    await writeIdentity(data, copyServerName);
+    await runTool(this.minor, prepareCommand({ version: this.ground.version, folder, copy: data }), host);
+    await using _ = await startAlone(this.minor, replayCommand({ copy: data }), host);
+    const tools = { host, stopping: new AbortController().signal, patienceMs: 60_000, silenceMs: 20_000 };
+    using copy = await Copy.open(data, 0, tools);
+    const revision = entries.at(-1)?.revision ?? base.revision;
+    await copy.apply([...entries.flatMap((entry) => requests.of(entry)), ...requests.closing()], revision);
+    const saved = join(folder, 'saved.db');
+    await copy.save(saved);
+    const at = { host, serverName: copyServerName };
+    return { hash: await copy.hash(revision), ...(await holdingsIn(saved)), ...(await keysAt(at, data)), saved };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+    await this.ground.close();
+  }
+}
+
+/** All keys with their revisions, versions and leases, as etcd sends them. */
+export async function keysAt(at: { readonly host: string; readonly serverName: string }, certificates?: string) {
+  const connection = new Connection(at, certificates === undefined ? undefined : await readIdentity(certificates));
+  const call = new Call(at, connection, Date.now() + 30_000);
+  try {
+    await call.status();
+    // A Range from the key 00 to the end 00, serializable.
+    const request = Buffer.from('0a01001201003801', 'hex');
+    const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
+    const same = (bytes: Buffer) => bytes;
+    connection.client.makeUnaryRequest('/etcdserverpb.KV/Range', same, same, request, (error, answer) =>
+      answer === undefined ? reject(error) : resolve(answer),
+    );
+    const answer = await promise;
+    // The header names the member, and has fewer than 128 bytes.
+    return { keys: answer.subarray(2 + (answer[1] ?? 0)).toString('latin1') };
+  } finally {
+    connection.client.close();
+  }
+}

@@ -1,0 +1,74 @@
+// A real registry on loopback, and a small base image for releases.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { stringify } from 'yaml';
+import { binaries } from '../../../tools/build/binaries.ts';
+import {
+  artifactOf,
+  contentOf,
+  descriptorOf,
+  jsonContent,
+  type Artifact,
+  type Content,
+} from '../../../tools/build/oci.ts';
+import { tar } from '../../../tools/build/tar.ts';
+import { startServer, type Server } from './store.ts';
+
+/** What a registry asks its users for: nothing, a password with each request, or a token of this server. */
+export type Login = 'none' | 'password' | { readonly tokensFrom: string };
+
+export const user = { username: 'the-user', password: 'the-password' };
+const htpasswd = `${user.username}:$2a$04$sK7Jkw3YU8RxXNHC4ZjWz.nIQZMyxeeeHc9jdkYvr1jzMqs1xOHPi\n`;
+
+/** Its name is localhost with the port. */
+export async function startRegistry(login: Login): Promise<Server & { readonly name: string }> {
+  const program = (await binaries(['registry'], (line) => process.stderr.write(`${line}\n`)))('registry', 'registry');
+  const server = await startServer((port, folder) => {
+    const passwords = join(folder, 'htpasswd');
+    writeFileSync(passwords, htpasswd);
+    const auth = {
+      ...(login === 'password' && { htpasswd: { realm: 'test', path: passwords } }),
+      ...(typeof login === 'object' && { silly: { realm: login.tokensFrom, service: 'test' } }),
+    };
+    const config = {
+      version: 0.1,
+      log: { level: 'error', accesslog: { disabled: true } },
+      storage: { filesystem: { rootdirectory: folder } },
+      http: { addr: `127.0.0.1:${port}` },
+      ...(login !== 'none' && { auth }),
+    };
+    writeFileSync(join(folder, 'config.yaml'), stringify(config));
+    return ['env', 'OTEL_TRACES_EXPORTER=none', program, 'serve', join(folder, 'config.yaml')];
+  });
+  return { ...server, name: `localhost:${server.port}` };
+}
+
+export interface BaseImage {
+  readonly index: Content;
+  readonly images: readonly Artifact[];
+}
+
+/** One compressed layer for each processor, and settings as a public base image has them. */
+export function smallBase(architectures: readonly string[] = ['amd64', 'arm64']): BaseImage {
+  const images = architectures.map((architecture) => {
+    const layer = tar([{ path: 'processor', mode: 0o644, content: { file: [Buffer.from(architecture)] } }]);
+    const uncompressed = contentOf('', layer);
+    return artifactOf({
+      config: {
+        architecture,
+        os: 'linux',
+        config: { Env: ['PATH=/bin', 'NODE_ENV=development'], Cmd: ['sh'], Labels: { base: 'yes' } },
+        rootfs: { type: 'layers', diff_ids: [uncompressed.digest] },
+        history: [{ created_by: 'the base' }],
+      },
+      layers: [contentOf('application/vnd.oci.image.layer.v1.tar+gzip', [gzipSync(Buffer.concat(layer))])],
+    });
+  });
+  const manifests = images.map(({ manifest }, index) => ({
+    ...descriptorOf(manifest),
+    platform: { architecture: architectures[index], os: 'linux' },
+  }));
+  const mediaType = 'application/vnd.oci.image.index.v1+json';
+  return { images, index: jsonContent(mediaType, { schemaVersion: 2, mediaType, manifests }) };
+}

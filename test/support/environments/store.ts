@@ -1,0 +1,124 @@
+// Real servers of stores on loopback, for contract tests. Each has a bucket `snapshots`, and ends with the test.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { createServer, connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Destination } from '../../../src/crd/schema/destination.ts';
+import { openStore } from '../../../src/stores/open.ts';
+import type { Patience } from '../../../src/stores/patience.ts';
+import type { Store } from '../../../src/stores/store.ts';
+import { binaries } from '../../../tools/build/binaries.ts';
+
+export interface StoreGround {
+  readonly destination: Destination;
+  /** The same store, whose bucket does not exist. */
+  readonly missing: Destination;
+  /** The keys of the Secret with the credentials. */
+  readonly credentials: Readonly<Record<string, string>>;
+  /** Other credentials, which the store refuses. Absent: the store has none. */
+  readonly wrong?: Readonly<Record<string, string>>;
+  /** The folder of a volume. */
+  readonly volume?: string;
+  /** `clean` removes what interrupted writes have left. The other stores do so by themselves, after some days. */
+  readonly cleans: boolean;
+  /** Ends the server. Absent: the store has none. */
+  readonly stop?: () => Promise<void>;
+  close(): Promise<void>;
+}
+
+export const bucket = 'snapshots';
+
+/** An outage is soon too long. A silence is not, because a busy machine makes real servers slow. */
+export const shortPatience: Patience = { outageMs: 1_000, silenceMs: 20_000, pauseMs: 50, stallMs: 60_000 };
+
+interface Opening {
+  readonly volume?: string | undefined;
+  readonly ca?: string;
+  readonly patience?: Patience;
+}
+
+/** Opens a store as the agent does: with Secrets as files. */
+export async function openWith(
+  destination: Destination,
+  credentials: Readonly<Record<string, string>>,
+  { volume = '', ca, patience = shortPatience }: Opening = {},
+): Promise<Store> {
+  const folder = await mkdtemp(join(tmpdir(), 'store-secrets-'));
+  try {
+    const keys = { ...credentials, ...(ca === undefined ? {} : { 'ca.crt': ca }) };
+    for (const [key, value] of Object.entries(keys)) await writeFile(join(folder, key), `${value}\n`);
+    return await openStore(destination, { credentials: folder, ca: folder, volume }, patience);
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+export interface Server {
+  readonly port: number;
+  /** With a slash at the end. */
+  readonly folder: string;
+  readonly stop: () => Promise<void>;
+  readonly close: () => Promise<void>;
+}
+
+/** Starts a program that keeps its data in a folder, and waits until it listens. */
+export async function startServer(command: (port: number, folder: string) => readonly string[]): Promise<Server> {
+  const folder = await mkdtemp(join(tmpdir(), 'store-'));
+  await mkdir(join(folder, bucket));
+  const port = await freePort();
+  // The server must not outlive the test, however that ends.
+  const child = spawn('setpriv', ['--pdeathsig', 'KILL', ...command(port, folder)], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  let said = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => (said = (said + text).slice(-5000)));
+  }
+  const ended = once(child, 'close');
+  const stop = async (): Promise<void> => {
+    child.kill('SIGKILL');
+    await ended;
+  };
+  while (!(await listens(port))) {
+    if (child.exitCode !== null) throw new Error(`the server of the store ended: ${said}`);
+    await delay(50);
+  }
+  return {
+    port,
+    folder,
+    stop,
+    async close() {
+      await stop();
+      await rm(folder, { recursive: true, force: true });
+    },
+  };
+}
+
+export async function storeProgram(name: 'versitygw' | 'fake-gcs-server'): Promise<string> {
+  return (await binaries([name], (line) => process.stderr.write(`${line}\n`)))(name, name);
+}
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const address = server.address();
+  server.close();
+  await once(server, 'close');
+  if (address === null || typeof address === 'string') throw new Error('the server has no port');
+  return address.port;
+}
+
+async function listens(port: number): Promise<boolean> {
+  const socket = connect(port, '127.0.0.1');
+  try {
+    await once(socket, 'connect');
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,61 @@
+// A process that uses a volume as an agent does, possibly as another user. It prints the result of each step.
+import { text } from 'node:stream/consumers';
+import { openStore } from '../../../src/stores/open.ts';
+
+export type Step =
+  | readonly ['write', name: string, content: string]
+  | readonly ['writeAndFail' | 'writeAndDie' | 'read' | 'list' | 'delete' | 'clean', name: string];
+
+export interface User {
+  readonly uid: number;
+  readonly gid: number;
+  readonly groups?: readonly number[];
+}
+
+export interface Visit {
+  readonly volume: string;
+  readonly user?: User;
+  readonly steps: readonly Step[];
+}
+
+const { volume, user, steps }: Visit = JSON.parse(process.argv[2] ?? '');
+const destination = { type: 'VolumeClaim', volumeClaim: { claimName: 'backups' } } as const;
+const store = await openStore(destination, { credentials: '', ca: '', volume });
+// Only now, because the user can't read the modules.
+if (user !== undefined) {
+  process.setgroups?.([...(user.groups ?? [])]);
+  process.setgid?.(user.gid);
+  process.setuid?.(user.uid);
+}
+process.umask(0o022);
+
+async function* bodyOf(content: string, then?: () => void): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(content);
+  then?.();
+}
+
+function fail(): never {
+  throw new Error('made to fail');
+}
+
+function take([kind, name, content = '']: Step): Promise<unknown> {
+  const ways = {
+    write: () => store.write(name, bodyOf(content)),
+    writeAndFail: () => store.write(name, bodyOf('half', fail)),
+    writeAndDie: () =>
+      store.write(
+        name,
+        bodyOf('half', () => process.exit()),
+      ),
+    read: () => text(store.read(name)),
+    list: async () => (await store.list(name)).map(({ name }) => name),
+    delete: () => store.delete(name),
+    clean: () => store.clean(name),
+  };
+  return ways[kind]();
+}
+
+for (const step of steps) {
+  const result = await take(step).catch(({ code, message }: { code?: string; message: string }) => ({ code, message }));
+  console.log(JSON.stringify(result ?? 'done'));
+}

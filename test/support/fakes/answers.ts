@@ -1,0 +1,81 @@
+// What a member of FakeEtcd answers about itself.
+import { createHash } from 'node:crypto';
+import type { DataHash, Header, MemberMetrics, Progress, Status } from '../../../src/etcd/etcd.ts';
+import { isAtLeast } from '../../../src/etcd/versions.ts';
+import { withoutUndefined } from '../../../src/values/without-undefined.ts';
+import { refusal } from './etcd-errors.ts';
+import { revisionOf, termOf, type Entry, type Running } from './raft.ts';
+import { clusterVersionOf, downgradeOf, numberOf, storageVersionOf } from './versions.ts';
+
+interface Seen extends Pick<Status, 'leader' | 'isLearner' | 'alarms'> {
+  readonly sizes: { readonly dbSize: number; readonly dbSizeInUse: number };
+}
+
+export function statusOf(run: Running, { sizes, ...seen }: Seen): Status {
+  const index = BigInt(run.log.length);
+  return {
+    ...seen,
+    header: headerOf(run),
+    version: run.version,
+    raftIndex: index,
+    raftAppliedIndex: index,
+    dbSize: BigInt(sizes.dbSize),
+    dbSizeInUse: BigInt(sizes.dbSizeInUse),
+    ...(isAtLeast(run.version, '3.6.6') ? { dbSizeQuota: BigInt(run.quota) } : {}),
+    ...withoutUndefined({
+      storageVersion: storageVersionOf(run.version, run.log),
+      downgradeTo: numberOf(run.version) < 6 ? undefined : downgradeOf(run.log),
+    }),
+  };
+}
+
+const headerOf = ({ clusterID, memberID, log }: Running): Header => ({
+  clusterID,
+  memberID,
+  revision: revisionOf(log),
+  raftTerm: BigInt(termOf(log)),
+});
+
+export function dataHashOf(run: Running, asked: bigint): DataHash {
+  const latest = revisionOf(run.log);
+  const revision = asked === 0n ? latest : asked;
+  const compactRevision = lastCompacted(run.log);
+  // The latest revision is read anew, also if it is compacted.
+  const kept = keptHash(run, asked);
+  if (kept !== undefined) return kept;
+  if (revision < compactRevision) throw refusal('Refused', 'mvcc: required revision has been compacted');
+  if (revision > latest) throw refusal('Refused', 'mvcc: required revision is a future revision');
+  return hashOf(run, revision, compactRevision);
+}
+
+export const lastCompacted = (log: readonly Entry[]): bigint =>
+  log.reduce((last, entry) => (entry.type === 'compact' ? entry.revision : last), -1n);
+
+/** From 3.5 on, of the compactions since the process has started. */
+function keptHash(run: Running, revision: bigint): DataHash | undefined {
+  const at = run.log.findIndex((entry) => entry.type === 'compact' && entry.revision === revision);
+  if (at < run.startedAt || numberOf(run.version) < 5) return undefined;
+  return hashOf(run, revision, lastCompacted(run.log.slice(0, at)));
+}
+
+function hashOf({ disk, log }: Running, revision: bigint, compactRevision: bigint): DataHash {
+  const keys = log.flatMap((entry) => (entry.type === 'write' ? [entry.key] : [])).slice(0, Number(revision) - 1);
+  const data = [String(compactRevision), disk.damage, ...keys].join();
+  return { hash: createHash('sha1').update(data).digest().readUInt32BE(), revision, compactRevision };
+}
+
+/** Undefined: nothing runs there. */
+export const progressOf = (run: Running | undefined): Progress =>
+  run === undefined
+    ? { applied: 0, isWaiting: false, isCopying: false }
+    : { applied: run.log.length, isWaiting: !run.serves, isCopying: false };
+
+/** `connected`: the member itself, and those that it reaches. */
+export const metricsOf = (run: Running, connected: readonly Running[]): MemberMetrics => ({
+  active: connected.flatMap((other) => (other === run ? [] : [other.memberID])),
+  probes: [],
+  ...withoutUndefined({ clusterVersion: clusterVersionOf(run.log) }),
+  raftSnapshots: run.snapshots,
+  revision: Number(revisionOf(run.log)),
+  compactRevision: Number(lastCompacted(run.log)),
+});

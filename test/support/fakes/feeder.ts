@@ -1,0 +1,176 @@
+// The feeders of a copy and their source, for the tests of the whole loop. Each Pod of a feeder is a process that knows nothing at first.
+import type { FeederAt, Feeders } from '../../../src/agent/protocol/ask-feeder.ts';
+import type {
+  AddressedOrder,
+  Base,
+  CopyState,
+  FedCopy,
+  FeederState,
+  Origin,
+  SourceState,
+} from '../../../src/agent/protocol/feed-task.ts';
+import { labels } from '../../../src/crd/labels.ts';
+import { EtcdError } from '../../../src/errors.ts';
+import { toHex } from '../../../src/etcd/endpoint.ts';
+import { pods, type Pod } from '../../../src/kube/objects.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
+import { withoutUndefined } from '../../../src/values/without-undefined.ts';
+import { FakeSwitch } from './switch.ts';
+import type { Ground } from '../loop/loop.ts';
+
+export const isFeederPod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.feeds] !== undefined;
+
+export function runningFeeder({ metadata }: Pod): Pod['status'] {
+  const running = { startedAt: metadata?.creationTimestamp ?? '' };
+  const agent = { name: 'agent', image: '', imageID: '', ready: false, restartCount: 0, state: { running } };
+  return { phase: 'Running', podIP: `10.1.0.${metadata?.labels?.[labels.feeder] ?? ''}`, containerStatuses: [agent] };
+}
+
+interface Process {
+  readonly base?: Base | undefined;
+  readonly copy?: FedCopy | undefined;
+  /** What all members have. */
+  readonly revision?: string;
+  readonly halt?: FeederState['halt'];
+}
+
+export class FakeFeeders implements Feeders {
+  source: Omit<SourceState, 'time'> = {
+    clusterID: 'abc',
+    revision: '100',
+    term: '2',
+    version: '3.5.21',
+    size: 1_000_000,
+    hasAuth: false,
+    alarms: [],
+    fencedFor: [],
+    members: [],
+    findings: [],
+  };
+  readonly switch: FakeSwitch;
+  trouble: FeederState['trouble'];
+  /** The kinds of all orders, in order. */
+  orders: string[] = [];
+  /** By the UID of the Pod. */
+  #processes = new Map<string, Process>();
+  readonly #ground: Ground;
+
+  /** With `earlier`: has come as far as the feeders there. */
+  constructor(ground: Ground, earlier?: Ground) {
+    this.#ground = ground;
+    this.switch = new FakeSwitch(ground, earlier?.feeders.switch);
+    if (earlier === undefined) return;
+    const from = earlier.feeders;
+    Object.assign(this, { source: from.source, trouble: from.trouble, orders: [...from.orders] });
+    this.#processes = new Map(from.#processes);
+  }
+
+  /** Each feeder that feeds a copy now stops. */
+  halt(cause: NonNullable<FeederState['halt']>['cause']): void {
+    for (const [uid, process] of this.#processes)
+      this.#processes.set(uid, { ...process, halt: { cause, message: 'The source has compacted revision 101.' } });
+  }
+
+  async state(at: FeederAt): Promise<FeederState> {
+    const { uid: run = '', labels: its = {} } = (await this.#podAt(at)).metadata ?? {};
+    const process = this.#processes.get(run) ?? {};
+    const time = rfc3339(this.#ground.now);
+    const halt = process.halt ?? this.#otherSource(process.copy?.origin);
+    const copy = process.copy && (await this.#fed(run, process.copy, (halt ?? this.trouble) === undefined));
+    const source = { ...this.source, time };
+    const number = Number(its[labels.feeder]);
+    return withoutUndefined<FeederState>({
+      number,
+      run,
+      time,
+      source,
+      base: process.base,
+      copy,
+      halt,
+      trouble: this.trouble,
+      answering: await this.switch.answering(),
+      switch: this.switch.stateOf(run),
+    });
+  }
+
+  async order(at: FeederAt, order: AddressedOrder): Promise<FeederState> {
+    if ((await this.#podAt(at)).metadata?.uid !== order.run) return { ...(await this.state(at)), refused: 'OtherRun' };
+    this.orders.push(order.kind);
+    if (order.kind === 'EndFence') this.source = { ...this.source, corruptAlarms: [], fencedFor: [] };
+    else this.#obey(order);
+    if ('operation' in order) await this.switch.obey(order.run, order);
+    return this.state(at);
+  }
+
+  #obey(order: Exclude<AddressedOrder, { readonly kind: 'EndFence' }>): void {
+    const { base, copy, ...rest } = this.#processes.get(order.run) ?? {};
+    if (order.kind !== 'Begin') this.#processes.set(order.run, { ...rest, copy: order.copy });
+    else if ([undefined, order.instead].includes(copy?.base ?? base?.id))
+      this.#processes.set(order.run, { base: this.#snapshot() });
+  }
+
+  /** The members lose the votes of the feeder, and elect a leader. */
+  async promote({ members, lostURLs = [] }: Pick<FedCopy, 'members' | 'lostURLs'>): Promise<void> {
+    for (const { name } of members) {
+      const disk = await this.#ground.kubelet.diskOf(name);
+      const all = disk.log.flatMap((entry) => (entry.type === 'bootstrap' ? entry.members : []));
+      const votes = all.filter(
+        ({ name: its }) => !members.some((m) => m.name === its) && !lostURLs.some((url) => url.includes(`//${its}.`)),
+      );
+      this.#ground.kubelet.kill(name);
+      disk.log = [...disk.log, ...votes.map(({ id }) => ({ type: 'remove', id }) as const)];
+    }
+    await this.#ground.kubelet.sync();
+  }
+
+  #snapshot(): Base {
+    const { clusterID, revision, term, size, hasAuth } = this.source;
+    return { id: String(this.orders.length).padStart(16, '0'), origin: { clusterID, revision, term }, size, hasAuth };
+  }
+
+  #otherSource(origin: Origin | undefined): FeederState['halt'] {
+    if (origin === undefined) return undefined;
+    if (origin.clusterID !== this.source.clusterID)
+      return { cause: 'OtherCluster', message: 'Another cluster answers.' };
+    const isLower = Number(this.source.revision) < Number(origin.revision);
+    return isLower ? { cause: 'LowerRevision', message: 'The source has a lower revision.' } : undefined;
+  }
+
+  async #fed(run: string, { base, members }: FedCopy, isReading: boolean): Promise<CopyState> {
+    const { kubelet, etcd, now } = this.#ground;
+    const running = members.filter(({ name }) => etcd.isRunning(kubelet.addressOf(name)));
+    const identities = await Promise.all(
+      running.map(({ name }) =>
+        kubelet.diskOf(name).then(
+          ({ identity }) => identity,
+          () => undefined,
+        ),
+      ),
+    );
+    const isCurrent = isReading && running.length === members.length;
+    if (isCurrent) this.#processes.set(run, { ...this.#processes.get(run), revision: this.source.revision });
+    const { revision } = this.#processes.get(run) ?? {};
+    const known = identities.flatMap((each) => each ?? []);
+    return withoutUndefined<CopyState>({
+      base,
+      clusterID: known[0] && toHex(known[0].clusterID),
+      members: members.map(({ name }) => {
+        const { memberID } = known.find((each) => each.name === name) ?? {};
+        return memberID === undefined ? { name } : { name, id: toHex(memberID), ...(revision && { revision }) };
+      }),
+      revision,
+      ...(isCurrent && {
+        completeTime: rfc3339(now),
+        compared: { revision: this.source.revision, time: rfc3339(now) },
+      }),
+      hasUsers: true,
+    });
+  }
+
+  async #podAt({ host, key }: FeederAt): Promise<Pod> {
+    const { items } = await this.#ground.others.list(pods, {});
+    const pod = items.find((each) => isFeederPod(each) && each.status?.podIP === host);
+    if (pod === undefined || key === '') throw new EtcdError('Unavailable', `the feeder at ${host}: ECONNREFUSED`);
+    return pod;
+  }
+}

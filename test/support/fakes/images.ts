@@ -1,0 +1,108 @@
+// What kubelets make of image Pods: each container runs once, and says which etcd it is.
+import { containersOf } from '../../../src/controllers/cluster/desired/container.ts';
+import { labels } from '../../../src/crd/labels.ts';
+import { pods, type KubeObject, type Pod } from '../../../src/kube/objects.ts';
+import type { Other } from './kube.ts';
+
+/** What an image is, or why no container comes of it. */
+export type ImageIs = { readonly says: string } | { readonly reason: string; readonly message: string };
+
+export const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;
+
+export class FakeImages {
+  readonly #kube: Other;
+  /** The nodes have no place for one more Pod. */
+  areNodesFull = false;
+  /** The anti-affinity of the members selects image Pods. */
+  areKeptApart = false;
+  /** By reference. Any other is what its tag says. */
+  #images = new Map<string, ImageIs>();
+
+  constructor(kube: Other) {
+    this.#kube = kube;
+  }
+
+  fork(kube: Other): FakeImages {
+    const fork = new FakeImages(kube);
+    fork.areNodesFull = this.areNodesFull;
+    fork.areKeptApart = this.areKeptApart;
+    fork.#images = new Map(this.#images);
+    return fork;
+  }
+
+  is(image: string, what: ImageIs): void {
+    this.#images.set(image, what);
+  }
+
+  /** The status of a Pod whose init container does not get its image. */
+  hindrance({ spec }: Pod): Pod['status'] {
+    for (const { name, image = '' } of spec?.initContainers ?? []) {
+      const waiting = this.#images.get(image);
+      if (waiting === undefined || 'says' in waiting) continue;
+      const container = { name, image, imageID: '', ready: false, restartCount: 0, state: { waiting } };
+      return { phase: 'Pending', initContainerStatuses: [container] };
+    }
+    return undefined;
+  }
+
+  async run(pod: Pod): Promise<void> {
+    const { namespace = '', name = '', uid } = pod.metadata ?? {};
+    const { items } = await this.#kube.list(pods, { namespace });
+    // It goes with the Pod beside it, which has just been ended.
+    if (!items.some(({ metadata }) => metadata?.uid === uid)) return;
+    if (pod.status?.phase === 'Failed') return;
+    const status = (await this.#schedule(pod, { namespace, name })) ?? this.#statusOf(pod, { namespace, name });
+    await this.#kube.patch(pods, { namespace, name }, patchOf(status), 'status');
+  }
+
+  /** The status of a Pod that cannot run on its node. */
+  async #schedule(pod: Pod, at: { namespace: string; name: string }): Promise<object | undefined> {
+    if (pod.spec?.nodeName !== undefined) return this.areNodesFull ? rejected : undefined;
+    if (this.areNodesFull || this.areKeptApart) return unschedulable;
+    const bound = { metadata: {}, spec: { nodeName: nodeOf(pod) } };
+    await this.#kube.patch(pods, at, bound);
+    return undefined;
+  }
+
+  /** One container after another: the next starts only when the last has ended. */
+  #statusOf(pod: Pod, at: { namespace: string; name: string }): object {
+    let isOver = true;
+    const states = containersOf(pod).map(({ name, image = '' }) => {
+      const state = isOver ? this.#stateOf(at, name, image) : { waiting: { reason: 'PodInitializing' } };
+      isOver = 'terminated' in state;
+      return { name, state };
+    });
+    const inits = pod.spec?.initContainers?.length ?? 0;
+    return {
+      conditions: [],
+      phase: isOver ? 'Succeeded' : 'Pending',
+      initContainerStatuses: states.slice(0, inits),
+      containerStatuses: states.slice(inits),
+    };
+  }
+
+  #stateOf(at: { namespace: string; name: string }, container: string, image: string): object {
+    const what = this.#images.get(image) ?? { says: /:v([^@]+)/.exec(image)?.[1] ?? '' };
+    if (!('says' in what)) return { waiting: what };
+    this.#kube.writeLog(at, container, `etcd Version: ${what.says}\nGit SHA: 0\n`);
+    return { terminated: { exitCode: 0, reason: 'Completed' } };
+  }
+}
+
+/** Where a Pod is. For an image Pod also where it is about to be. */
+export const nodeOf = ({ spec }: Pod): string | undefined =>
+  spec?.nodeName ?? requiredOf(spec)?.nodeSelectorTerms[0]?.matchFields?.[0]?.values?.[0];
+
+const requiredOf = (spec: Pod['spec']) => spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+
+const unschedulable = {
+  conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: '0/3 nodes are available' }],
+};
+
+/** By its kubelet. */
+const rejected = { phase: 'Failed', reason: 'OutOfpods', message: 'Node did not have enough resource: pods' };
+
+const patchOf = (status: object): KubeObject => {
+  const patch = { metadata: {}, status };
+  return patch;
+};

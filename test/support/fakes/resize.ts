@@ -1,0 +1,37 @@
+// The subresource `resize` of the fake apiserver, and what a fake kubelet does with a resize.
+import type { V1PodCondition } from '@kubernetes/client-node';
+import { amountsOf, qosClassOf, type Resources } from '../../../src/controllers/cluster/desired/amounts.ts';
+import type { Pod, Raw } from '../../../src/kube/objects.ts';
+import { same, wire } from './fields.ts';
+import { refuse, type Item } from './rules.ts';
+import type { Sandbox } from './sandbox.ts';
+
+const resourcesIn = ({ spec }: Pod): Resources => spec?.containers[0]?.resources ?? {};
+
+/** Of `next`, only the resources of the first container are stored. */
+export function resized(live: Item, next: Item): Item {
+  const pod: Pod = wire(live);
+  const resources = resourcesIn(wire(next));
+  if (qosClassOf(amountsOf(resourcesIn(pod))) !== qosClassOf(amountsOf(resources)))
+    throw refuse('Invalid', 'spec: Invalid value: Pod QOS Class may not change as a result of resizing');
+  const [first, ...others] = pod.spec?.containers ?? [];
+  return wire({ ...pod, spec: { ...pod.spec, containers: [{ ...first, resources }, ...others] } });
+}
+
+/** `never`: as before Kubernetes 1.33. Otherwise what the kubelet answers to each resize. */
+export type Resizing = 'never' | 'done' | 'Deferred' | 'Infeasible';
+
+/** The status of the Pod, with what its container has now. */
+export function withResources(pod: Pod, status: Pod['status'], sandbox: Sandbox, how: Resizing): Pod['status'] {
+  if (how === 'never') return status;
+  const asked = resourcesIn(pod);
+  const resources = how === 'done' ? asked : (sandbox.resources ?? asked);
+  sandbox.resources = resources;
+  const pending: Raw<V1PodCondition> = { type: 'PodResizePending', status: 'True', reason: how, message: 'no room' };
+  const others = (status?.conditions ?? []).filter(({ type }) => type !== pending.type);
+  return {
+    ...status,
+    conditions: same(resources, asked) ? others : [...others, pending],
+    containerStatuses: (status?.containerStatuses ?? []).map((each) => ({ ...each, resources })),
+  };
+}

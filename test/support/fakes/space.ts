@@ -1,0 +1,122 @@
+// How full the databases of FakeEtcd are, and its alarms. The data is the same on all members, and each has a file of its own.
+import type { Alarm } from '../../../src/etcd/etcd.ts';
+import { refusal } from './etcd-errors.ts';
+import type { Running } from './raft.ts';
+
+/** Bytes: of the newest values, and of older ones. */
+export interface Data {
+  readonly live: number;
+  readonly old: number;
+}
+
+/** Bytes of an empty database. */
+const emptyDatabase = 20_480;
+const nothing: Data = { live: emptyDatabase, old: 0 };
+
+export class FakeSpace {
+  /** How long a defragmentation takes. */
+  ticks = 1;
+  /** By cluster ID. */
+  #alarms = new Map<bigint, readonly Alarm[]>();
+  #data = new Map<bigint, Data>();
+  /** Bytes of the file, by member ID. */
+  #files = new Map<bigint, number>();
+  /** Ticks until its defragmentation is done, by member ID. */
+  #busy = new Map<bigint, number>();
+
+  fork(): FakeSpace {
+    const fork = new FakeSpace();
+    fork.ticks = this.ticks;
+    fork.#alarms = new Map(this.#alarms);
+    fork.#data = new Map(this.#data);
+    fork.#files = new Map(this.#files);
+    fork.#busy = new Map(this.#busy);
+    return fork;
+  }
+
+  alarmsOf({ clusterID }: Running): readonly Alarm[] {
+    return this.#alarms.get(clusterID) ?? [];
+  }
+
+  raise(run: Running, alarm: Alarm): void {
+    this.#alarms.set(run.clusterID, [...this.alarmsOf(run), alarm]);
+  }
+
+  disarm(run: Running, { type, memberID }: Alarm): void {
+    const left = this.alarmsOf(run).filter((alarm) => alarm.type !== type || alarm.memberID !== memberID);
+    this.#alarms.set(run.clusterID, left);
+  }
+
+  /** The files of these members grow where they must, and never shrink. */
+  put(runs: readonly Running[], data: Data): void {
+    for (const run of runs) {
+      this.#data.set(run.clusterID, data);
+      this.#files.set(run.memberID, Math.max(this.sizesOf(run).dbSize, data.live + data.old));
+    }
+  }
+
+  /** Only the file of this member, with nothing in it: up to its quota. */
+  grow({ memberID, quota }: Running): void {
+    this.#files.set(memberID, quota);
+  }
+
+  sizesOf({ clusterID, memberID }: Running): { readonly dbSize: number; readonly dbSizeInUse: number } {
+    const { live, old } = this.#data.get(clusterID) ?? nothing;
+    return { dbSize: this.#files.get(memberID) ?? live + old, dbSizeInUse: live + old };
+  }
+
+  /** Each member looks at its own file, when a client writes through it. */
+  checkWrite(run: Running): void {
+    const isFull = this.sizesOf(run).dbSize >= run.quota;
+    if (isFull && !this.#isFull(run)) this.raise(run, { memberID: run.memberID, type: 'NOSPACE' });
+    if (this.#isFull(run)) throw refusal('Refused', 'mvcc: database space exceeded');
+  }
+
+  #isFull(run: Running): boolean {
+    return this.alarmsOf(run).some(({ type }) => type === 'NOSPACE');
+  }
+
+  compact({ clusterID }: Running): void {
+    const { live } = this.#data.get(clusterID) ?? nothing;
+    this.#data.set(clusterID, { live, old: 0 });
+  }
+
+  /** What no operator may do, as a sentence. */
+  defragment(run: Running, voters: number): readonly string[] {
+    const others = [...this.#busy.keys()].filter((id) => id !== run.memberID);
+    this.#busy.set(run.memberID, this.ticks);
+    if (this.ticks === 0) this.tick();
+    return [
+      ...(run.leads && voters > 1 ? [`the leader, ${run.name}, was defragmented`] : []),
+      ...(others.length > 0 ? [`${run.name} was defragmented beside another member`] : []),
+    ];
+  }
+
+  isBusy({ memberID }: Running): boolean {
+    return this.#busy.has(memberID);
+  }
+
+  get isAnyBusy(): boolean {
+    return this.#busy.size > 0;
+  }
+
+  tick(): void {
+    for (const [id, left] of this.#busy) {
+      if (left > 1) this.#busy.set(id, left - 1);
+      else {
+        this.#busy.delete(id);
+        this.#files.delete(id);
+      }
+    }
+  }
+
+  /** In the middle of a defragmentation, the file stays as it was. */
+  stopped(run: Running | undefined): void {
+    if (run !== undefined) this.#busy.delete(run.memberID);
+  }
+
+  /** A member that has defragmented at its start has a small file. */
+  restarted({ memberID }: Running): void {
+    this.#files.delete(memberID);
+  }
+}

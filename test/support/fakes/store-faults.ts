@@ -1,0 +1,40 @@
+// A store whose credentials lack some rights, or that fails for some calls.
+import { StoreError, type StoreCode } from '../../../src/errors.ts';
+import type { Store } from '../../../src/stores/store.ts';
+
+/** For each call that fails: the code, or a function that gives the code for some names. */
+export type Faults = Readonly<Partial<Record<keyof Store, StoreCode | ((name: string) => StoreCode | undefined)>>>;
+
+export function withFaults(store: Store, faults: Faults): Store {
+  function check(call: keyof Store, name: string): void {
+    const fault = faults[call];
+    const code = typeof fault === 'function' ? fault(name) : fault;
+    if (code !== undefined) throw new StoreError(code, `no ${call}`);
+  }
+  return {
+    write: async (name, ...rest) => (check('write', name), store.write(name, ...rest)),
+    async *read(name) {
+      check('read', name);
+      yield* store.read(name);
+    },
+    list: async (prefix) => (check('list', prefix), store.list(prefix)),
+    delete: async (name) => (check('delete', name), store.delete(name)),
+    clean: async (prefix) => (check('clean', prefix), store.clean(prefix)),
+  };
+}
+
+/** A proxy answers for one object with a page of its own, and says that all is well. */
+export const withPageFor = (object: string, store: Store): Store => ({
+  ...withFaults(store, {}),
+  async *read(name) {
+    yield* name === object ? [Buffer.from('<html>Please log in.</html>')] : store.read(name);
+  },
+});
+
+/** Credentials that can only write and read. S3 then also refuses an object that does not exist. */
+export const writeAndRead = (objects: ReadonlyMap<string, unknown>): Faults => ({
+  list: 'Refused',
+  delete: 'Refused',
+  clean: 'Refused',
+  read: (name) => (objects.has(name) ? undefined : 'Refused'),
+});

@@ -1,0 +1,98 @@
+// The part of the feeder in a switch, and the source's side of it, for the tests of the whole loop. `violations`: what no operator is allowed to do.
+import type { Answering, Order, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
+import { etcdClusters } from '../../../src/crd/kinds.ts';
+import { annotations, labels, switchFinalizer } from '../../../src/crd/labels.ts';
+import { quorum } from '../../../src/etcd/quorum.ts';
+import { claims, pods } from '../../../src/kube/objects.ts';
+import type { Ground } from '../loop/loop.ts';
+
+type OfSwitch = Extract<Order, { readonly operation: string }>;
+
+/** The Pods of the source have this label. */
+export const oldLabels = { app: 'old' };
+
+const phaseFor = { Fence: ['Fencing'], TakeBack: ['TakingBack'], TakeOver: ['TakingOver', 'TakenOver'] };
+
+export class FakeSwitch {
+  isFenced = false;
+  isPromoted = false;
+  /** Where the order Fence ends. */
+  outcome: 'Equal' | 'Failed' | 'Fencing' = 'Equal';
+  /** The members take over only when a test says so. */
+  isSlow = false;
+  /** Members of the source that have no Pod. */
+  outside: readonly string[] = [];
+  violations: readonly string[] = [];
+  /** By the run of the feeder. */
+  #states: ReadonlyMap<string, SwitchState> = new Map();
+  readonly #ground: Ground;
+
+  constructor(ground: Ground, from?: FakeSwitch) {
+    this.#ground = ground;
+    if (from === undefined) return;
+    Object.assign(this, from);
+    this.#states = from.#states;
+  }
+
+  stateOf(run: string): SwitchState | undefined {
+    return this.#states.get(run);
+  }
+
+  async answering(): Promise<readonly Answering[]> {
+    const { items } = await this.#ground.others.list(pods, { labels: oldLabels });
+    const addresses = [...items.flatMap(({ status }) => status?.podIP ?? []), ...this.outside];
+    return addresses.map((address) => ({ address, url: `http://${address}:2379`, memberID: address }));
+  }
+
+  async obey(run: string, order: OfSwitch): Promise<void> {
+    const [ground, { kind, operation }] = [this.#ground, order];
+    await this.#check(order);
+    const phase = {
+      Fence: this.outcome,
+      TakeBack: 'TakenBack',
+      TakeOver: this.#canLead(order) ? 'TakenOver' : 'TakingOver',
+    } as const;
+    const revision = order.kind === 'TakeOver' ? order.revision : ground.feeders.source.revision;
+    const failure = { cause: 'DataDiffers', message: 'The hashes differ.' } as const;
+    const state = {
+      operation,
+      phase: phase[kind],
+      revision,
+      raisedAgain: 0,
+      ...(phase[kind] === 'Failed' && { failure }),
+    };
+    this.#states = new Map([...this.#states, [run, state]]);
+    if (kind !== 'TakeOver') this.isFenced = kind === 'Fence';
+    if (state.phase !== 'TakenOver' || this.isPromoted) return;
+    this.isPromoted = true;
+    await ground.feeders.promote(order.copy);
+  }
+
+  /** A feeder needs each member of its order, unless the members have taken over. */
+  #canLead({ copy }: OfSwitch): boolean {
+    const { etcd, kubelet } = this.#ground;
+    const running = copy.members.filter(({ name }) => etcd.isRunning(kubelet.addressOf(name)));
+    return !this.isSlow && running.length >= (this.isPromoted ? quorum(copy.votes.length) : copy.members.length);
+  }
+
+  async #check({ kind }: OfSwitch): Promise<void> {
+    const { others } = this.#ground;
+    const { metadata: its = {}, status } =
+      (await others.list(etcdClusters, {})).items.find(({ spec }) => spec.standby !== undefined) ?? {};
+    const notes = (await others.list(claims, {})).items.map(
+      ({ metadata }) => metadata?.annotations?.[annotations.standby],
+    );
+    const phase = status?.standby?.phase ?? '';
+    const members = await others.list(pods, { labels: { [labels.role]: 'voter' } });
+    const running = members.items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+    const wrong = {
+      [`${kind} in the phase ${phase}`]: !phaseFor[kind].includes(phase),
+      [`${kind} without the finalizer`]: !new Set(its.finalizers).has(switchFinalizer),
+      'TakeOver without a fence': kind === 'TakeOver' && !this.isFenced,
+      'TakeOver while a PVC has the note Follows': kind === 'TakeOver' && notes.includes('Follows'),
+      [`${kind} while members are stopped`]: running.length < notes.length,
+      'TakeBack after the promotion': kind === 'TakeBack' && this.isPromoted,
+    };
+    this.violations = [...this.violations, ...Object.keys(wrong).filter((words) => wrong[words])];
+  }
+}

@@ -1,0 +1,98 @@
+// A cluster with EtcdUsers in tests of the whole loop. The tests play the controller that writes the status of an EtcdUser.
+import { accountOf } from '../../../src/crd/helpers/accounts.ts';
+import type { EtcdUser, EtcdUserSpec, EtcdUserStatus } from '../../../src/crd/schema/etcduser.ts';
+import { grantsKey, grantsName, seedKey, seedName, type Grant, type Grants } from '../../../src/crd/helpers/grants.ts';
+import { etcdClusters, etcdUsers } from '../../../src/crd/kinds.ts';
+import type { AuthEntry } from '../../../src/etcd/auth.ts';
+import { seededPassword } from '../../../src/etcd/seeded-password.ts';
+import { orAbsent } from '../../../src/kube/absent.ts';
+import { configMaps, secrets } from '../../../src/kube/objects.ts';
+import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { Certificates, withCertificates } from './certificates.ts';
+import { authOf } from '../fakes/auth.ts';
+import { untilSettled } from './loop-end.ts';
+import { at, Ground, Operator } from './loop.ts';
+import { anyMember, isolating } from './users.ts';
+
+export const delegating = { enabled: true, delegations: [{ namespaces: ['team-*'], prefix: '/apps/{namespace}/' }] };
+
+export async function delegatingCluster(changes: SpecChanges = {}): Promise<Ground> {
+  const ground = new Ground();
+  const spec = exampleSpec({ size: 3, ...isolating(), auth: delegating, ...changes });
+  await ground.others.create(etcdClusters, { metadata: { ...at }, spec });
+  await untilSettled(ground, withCertificates(new Operator(ground), new Certificates(ground)));
+  return ground;
+}
+
+/** `key`: `namespace/name`. */
+export function nameOf(key: string) {
+  const [namespace = '', name = ''] = key.split('/');
+  return { namespace, name };
+}
+
+export const addUser = (
+  { others }: Pick<Ground, 'others'>,
+  key: string,
+  spec: Partial<EtcdUserSpec> = {},
+): Promise<EtcdUser> => others.create(etcdUsers, { metadata: nameOf(key), spec: { cluster: at, ...spec } });
+
+export const editUser = ({ others }: Ground, key: string, spec: object): Promise<EtcdUser> =>
+  others.patch(etcdUsers, nameOf(key), { spec });
+
+export const removeUser = ({ others }: Ground, key: string): void => others.remove(etcdUsers, nameOf(key));
+
+export function setStatus({ others }: Ground, key: string, status: Partial<EtcdUserStatus>): Promise<EtcdUser> {
+  const patch = { metadata: {}, status };
+  return others.patch(etcdUsers, nameOf(key), patch, 'status');
+}
+
+export const notesAt = { ...at, name: grantsName(at.name) };
+export const seedAt = { ...at, name: seedName(at.name) };
+
+export async function notesOf({ others }: Pick<Ground, 'others'>): Promise<Grants | undefined> {
+  const text = (await orAbsent(others.get(configMaps, notesAt)))?.data?.[grantsKey];
+  return text === undefined ? undefined : JSON.parse(text);
+}
+
+export const grantOf = async (ground: Pick<Ground, 'others'>, key: string): Promise<Grant | undefined> =>
+  (await notesOf(ground))?.grants.find(({ namespace, name }) => `${namespace}/${name}` === key);
+
+/** What the Secret of the application would have. */
+export async function loginOf(ground: Pick<Ground, 'others'>, key: string) {
+  const { uid = '', given } = (await grantOf(ground, key)) ?? {};
+  const { data } = await ground.others.get(secrets, seedAt);
+  const { username = '', turn = -1 } = given?.password ?? {};
+  return { username, password: seededPassword(data?.[seedKey] ?? '', uid, turn) };
+}
+
+export const entriesIn = async (ground: Ground): Promise<readonly AuthEntry[]> =>
+  authOf(ground.etcd.logOf((await anyMember(ground)).host));
+
+/** By user, without root and the end of the UID: what its roles allow. */
+export async function rightsIn(ground: Ground): Promise<Record<string, readonly string[]>> {
+  const all = await entriesIn(ground);
+  const ofRole = (role: string) =>
+    role === 'root'
+      ? ['root']
+      : all.flatMap((each) => (each.kind === 'Permission' && each.role === role ? `${each.access} ${each.key}` : []));
+  const ofUser = (user: string) =>
+    all.flatMap((each) => (each.kind === 'UserRole' && each.user === user ? ofRole(each.role) : [])).sort();
+  const users = all.flatMap((each) => (each.kind === 'User' && each.user !== 'root' ? each.user : []));
+  return Object.fromEntries(users.map((user) => [user.replace(/(_.+)_.{5}/, '$1'), ofUser(user)]));
+}
+
+export const accountsIn = async (ground: Ground): Promise<readonly string[]> =>
+  (await entriesIn(ground)).flatMap((entry) => (entry.kind === 'Role' ? (accountOf(entry.role)?.user ?? []) : []));
+
+/** Until two passes in a row have changed neither etcd nor the notes, or the operator is stopped. */
+export async function untilQuiet(ground: Ground, operator: Operator): Promise<void> {
+  for (let quiet = 0, passes = 0; quiet < 2 && !operator.isStopped; passes += 1) {
+    if (passes > 100) throw new Error(`still writes: ${operator.writes.slice(-5).join()}`);
+    const before = operator.writes.length;
+    await operator.pass();
+    await ground.moves();
+    quiet = operator.writes.slice(before).every((write) => write.includes('EtcdCluster')) ? quiet + 1 : 0;
+  }
+}
+
+export const warningsOf = async (ground: Ground) => (await ground.cluster()).status?.plan?.also ?? [];

@@ -1,0 +1,60 @@
+// The controller of certificates, for tests of the whole loop.
+import type { CertificateSources } from '../../../src/controllers/certificates/observe.ts';
+import { reconcileCertificates } from '../../../src/controllers/certificates/reconcile.ts';
+import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
+import type { Endpoint } from '../../../src/etcd/etcd.ts';
+import type { NewConnection } from '../../../src/etcd/new-connection.ts';
+import type { Kube } from '../../../src/kube/kube.ts';
+import { at, type Around, type Operator } from './loop.ts';
+import { Passes } from './passes.ts';
+
+export class Certificates extends Passes {
+  /** The CA whose certificate each member shows. Undefined: no member answers. */
+  shown: string | undefined;
+  /** What a new connection to this address gets. */
+  connects: (host: string) => Promise<NewConnection> = () => Promise.resolve({ kind: 'Silent' });
+  readonly sources: CertificateSources;
+
+  constructor(ground: { readonly kube: Kube; readonly now: number }, around?: Around) {
+    const issuerAt = () => Promise.resolve(this.shown);
+    const sources = {
+      kube: ground.kube,
+      domain: 'cluster.local',
+      now: () => ground.now,
+      issuerAt,
+      connectAnew: ({ host }: Endpoint) => this.connects(host),
+      last: new Map(),
+    };
+    super(ground, (ports, key) => reconcileCertificates({ ...ports, sources }, key), around);
+    this.sources = sources;
+  }
+
+  pass({ namespace, name } = at): Promise<void> {
+    return this.passOver(`${namespace}/${name}`);
+  }
+}
+
+/** Both controllers in one process. */
+export const withCertificates = (operator: Operator, certificates: Certificates) => ({
+  get isStopped(): boolean {
+    return operator.isStopped;
+  },
+  async pass(): Promise<void> {
+    await certificates.pass();
+    await operator.pass();
+  },
+});
+
+type TLS = NonNullable<EtcdClusterSpec['tls']>;
+
+/** With the defaults of the API server. */
+export const tlsSpec = (
+  client: TLS['client']['mode'],
+  peer: TLS['peer']['mode'],
+  more: Partial<TLS['client']> = {},
+): TLS => ({
+  client: { mode: client, requireCertificate: true, issuer: { type: 'Operator' }, ...more },
+  peer: { mode: peer },
+  duration: '2160h',
+  renewBefore: '720h',
+});

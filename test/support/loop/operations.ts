@@ -1,0 +1,70 @@
+// EtcdOperations in tests, and their controller for tests of the whole loop.
+import { expect } from '@jest/globals';
+import { runPass } from '../../../src/controllers/runtime/passes.ts';
+import type { EtcdOperation, EtcdOperationSpec } from '../../../src/crd/schema/etcdoperation.ts';
+import { etcdOperations } from '../../../src/crd/kinds.ts';
+import { KubeError } from '../../../src/errors.ts';
+import { operationController } from '../../../src/controllers/operation/controller.ts';
+import type { OperationPlan } from '../../../src/controllers/operation/plan.ts';
+import { agents } from '../builders/agents.ts';
+import { at, type Around, type Ground, type Operator } from './loop.ts';
+import { Passes } from './passes.ts';
+
+export const restartSpec = (changes: Partial<EtcdOperationSpec> = {}): EtcdOperationSpec => ({
+  clusterName: at.name,
+  type: 'Restart',
+  ignoreWindow: false,
+  ...changes,
+});
+
+/** `says` is the kind and the reason. The words are on a screen in test/fixtures/words, because an operation has no other one. */
+export function expectProgress(plan: OperationPlan, says: string): void {
+  expect('reason' in plan ? `${plan.kind} ${plan.reason}` : plan.kind).toBe(says);
+  expect('message' in plan ? plan.message : '').toMatchSnapshot();
+}
+
+/** A user creates the operation a second later, so that all Pods are older. */
+export async function ask(ground: Ground, name: string, changes: Partial<EtcdOperationSpec> = {}): Promise<void> {
+  ground.now += 1_000;
+  await ground.others.create(etcdOperations, { metadata: { ...at, name }, spec: restartSpec(changes) });
+}
+
+/** Undefined if the operation does not exist. */
+export async function operationOf(ground: Ground, name: string): Promise<EtcdOperation | undefined> {
+  try {
+    return await ground.others.get(etcdOperations, { ...at, name });
+  } catch (error) {
+    if (error instanceof KubeError && error.code === 'NotFound') return undefined;
+    throw error;
+  }
+}
+
+export const isDone = async (ground: Ground, name: string): Promise<boolean> =>
+  (await operationOf(ground, name))?.status?.result === 'Succeeded';
+
+/** The controller of operations. `pass` makes one pass over each operation. */
+export class Operations extends Passes {
+  readonly #ground: Ground;
+
+  constructor(ground: Ground, around?: Around) {
+    const sources = { kube: ground.kube, agents, now: () => ground.now };
+    super(ground, (ports, key) => runPass(operationController, { ...ports, sources }, key), around);
+    this.#ground = ground;
+  }
+
+  async pass(): Promise<void> {
+    const { items } = await this.#ground.others.list(etcdOperations, { namespace: at.namespace });
+    for (const { metadata } of items) await this.passOver(`${at.namespace}/${metadata?.name ?? ''}`);
+  }
+}
+
+/** Both controllers in one process: they stop together. */
+export const both = (operator: Operator, operations: Operations) => ({
+  get isStopped(): boolean {
+    return operator.isStopped;
+  },
+  async pass(): Promise<void> {
+    await operator.pass();
+    if (!operator.isStopped) await operations.pass();
+  },
+});

@@ -1,0 +1,81 @@
+// A cluster whose clients log in with a password alone, for tests of the whole loop.
+import { expect } from '@jest/globals';
+import { podFacts, type PodFacts } from '../../../src/controllers/cluster/observed/pod.ts';
+import { etcdClusters } from '../../../src/crd/kinds.ts';
+import { operatorUser } from '../../../src/etcd/auth.ts';
+import { orAbsent } from '../../../src/kube/absent.ts';
+import { pods, secrets } from '../../../src/kube/objects.ts';
+import { exampleSpec, type SpecChanges } from '../../unit/controllers/cluster/desired/example.ts';
+import { Certificates, tlsSpec } from './certificates.ts';
+import { isAuthOn } from '../fakes/auth.ts';
+import { accepts, FakeLogins } from '../fakes/login.ts';
+import { expectWhole, untilSettled } from './loop-end.ts';
+import { at, Ground, Operator, type Around } from './loop.ts';
+import { anyMember, authSpec, putPassword } from './users.ts';
+
+export const loginSecret = { ...at, name: 'shop-operator-login' };
+
+/** With TLS between peers, a member tells an operator without a user nothing. */
+export const clientTLS = (requireCertificate: boolean) => tlsSpec('Require', 'Require', { requireCertificate });
+
+export class PasswordOnly {
+  readonly ground = new Ground();
+  readonly #certificates = new Certificates(this.ground);
+  logins = new FakeLogins(this.ground);
+  operator = new Operator(this.ground, undefined, { etcd: this.logins.etcd });
+  /** After each pass. */
+  check: () => Promise<unknown> = () => Promise.resolve();
+
+  get isStopped(): boolean {
+    return this.operator.isStopped;
+  }
+
+  async pass(): Promise<void> {
+    await this.#certificates.pass();
+    await this.operator.pass();
+    await this.check();
+  }
+
+  /** The new one has no token, and remembers no password. */
+  restartOperator(around?: Around): void {
+    this.logins = new FakeLogins(this.ground);
+    this.operator = new Operator(this.ground, around, { etcd: this.logins.etcd });
+  }
+
+  async create(changes: SpecChanges = {}): Promise<void> {
+    await putPassword(this.ground, 'secret');
+    const spec = exampleSpec({ size: 3, tls: clientTLS(false), auth: authSpec(), ...changes });
+    await this.ground.others.create(etcdClusters, { metadata: { ...at }, spec });
+  }
+
+  async running(changes: SpecChanges = {}): Promise<void> {
+    await this.create(changes);
+    await untilSettled(this.ground, this);
+  }
+
+  /** Also after something that changes no spec. */
+  async settle(): Promise<void> {
+    await this.pass();
+    await untilSettled(this.ground, this);
+  }
+
+  readonly pods = async (): Promise<readonly PodFacts[]> =>
+    (await this.ground.others.list(pods, at)).items.map(podFacts);
+  readonly podUIDs = async () => (await this.pods()).map(({ uid }) => uid);
+  readonly plan = async () => (await this.ground.cluster()).status?.plan;
+  readonly secret = () => orAbsent(this.ground.others.get(secrets, loginSecret));
+  readonly password = async (): Promise<string> => atob((await this.secret())?.data?.['password'] ?? '');
+
+  /** Clients without a certificate can use each Pod that a Service sends them to. */
+  readonly servesPasswords = async (): Promise<void> =>
+    expect((await this.pods()).filter((pod) => pod.inQuorum && !pod.deleting && !pod.withoutCertificates)).toEqual([]);
+
+  /** Authentication is on, no member asks for a certificate, and etcd accepts the password in the Secret. */
+  async expectLoggedIn(size = 3): Promise<void> {
+    const log = this.ground.etcd.logOf((await anyMember(this.ground)).host);
+    expect(isAuthOn(log)).toBe(true);
+    expect(accepts(log, { user: operatorUser, password: await this.password() })).toBe(true);
+    expect((await this.pods()).map((pod) => pod.withoutCertificates)).toEqual(Array(size).fill(true));
+    await expectWhole(this.ground, size);
+  }
+}

@@ -1,0 +1,231 @@
+// Replicas of the operator without controllers, on the fake API server and one clock that stands still. Each has a line to the server that
+// can be slow or cut, and can be frozen or killed.
+import { KubeError } from '../../../src/errors.ts';
+import { pause, type Clock } from '../../../src/kube/clock.ts';
+import { HeldLease } from '../../../src/kube/sharding/held-lease.ts';
+import type { Kube } from '../../../src/kube/kube.ts';
+import { takePart, type Membership } from '../../../src/kube/sharding/lease.ts';
+import { leases, type Lease } from '../../../src/kube/objects.ts';
+import { OwnShares } from '../../../src/kube/sharding/own-shares.ts';
+import { allShares, shareOf, type Notes } from '../../../src/kube/sharding/share-table.ts';
+import { FakeClock } from '../fakes/clock.ts';
+import { FakeKube, type FakeKubeOptions } from '../fakes/kube.ts';
+
+export const leaseAt = { namespace: 'system', name: 'etcd-operator' };
+
+const candidates = Array.from({ length: 3_000 }, (_, n) => `team-${String(n)}`);
+const byShare = new Map(candidates.map((namespace) => [shareOf(namespace), namespace]));
+
+/** One namespace of each share. */
+export const namespaces: readonly string[] = allShares.map((share) => byShare.get(share) ?? '');
+
+/** Milliseconds until a request arrives, and until its answer is back. */
+export type Line = (isChange: boolean) => readonly [there: number, back: number];
+
+export const fast: Line = () => [0, 0];
+export const cut: Line = () => [Infinity, 0];
+
+/** How many shares each one works in. */
+export const counts = (...replicas: readonly Replica[]) => replicas.map((replica) => replica.open().length);
+
+export class Installation {
+  readonly clock = new FakeClock();
+  readonly replicas: Replica[] = [];
+  readonly older: OlderOperator[] = [];
+  readonly clusters = new Map<number, number>();
+  /** The API server notes when the spec has changed, by its own clock. */
+  readonly #options: FakeKubeOptions = {
+    admit: (_, item) => {
+      const managedFields = [
+        { time: new Date(this.clock.now()).toISOString(), fieldsV1: { 'f:spec': {} } },
+        { time: '2030-01-01T00:00:00Z', fieldsV1: {} },
+      ];
+      return { ...item, metadata: { ...item.metadata, managedFields } };
+    },
+  };
+  #overlap: string | undefined;
+  readonly server = new FakeKube(this.#options);
+
+  start(identity: string): Replica {
+    const replica = new Replica(identity, this);
+    this.replicas.push(replica);
+    return replica;
+  }
+
+  async two(): Promise<readonly [Replica, Replica]> {
+    const a = this.start('a');
+    await this.advance(300);
+    const b = this.start('b');
+    await this.advance(20_000);
+    return [a, b];
+  }
+
+  async three(): Promise<readonly [Replica, Replica, Replica]> {
+    const all = [...(await this.two()), this.start('c')] as const;
+    await this.advance(20_000);
+    return all;
+  }
+
+  startOlder(identity: string): OlderOperator {
+    const older = new OlderOperator(identity, this);
+    this.older.push(older);
+    return older;
+  }
+
+  lease(): Promise<Lease> {
+    return this.server.get(leases, leaseAt);
+  }
+
+  /** Throws if two were allowed to write in one namespace. */
+  async advance(ms: number): Promise<void> {
+    await this.clock.advance(ms);
+    if (this.#overlap !== undefined) throw new Error(this.#overlap);
+  }
+
+  /** Called whenever somebody begins to work somewhere. */
+  check(): void {
+    const older = this.older.filter((each) => each.writes());
+    const current = this.replicas.filter(({ shares }) => shares.isInTime());
+    for (const namespace of older.length + current.length > 1 ? namespaces : []) {
+      const all = [...older, ...current.filter((replica) => replica.writesIn(namespace))];
+      if (all.length > 1) this.#overlap ??= `${all.map(({ identity }) => identity).join(' and ')} work in ${namespace}`;
+    }
+  }
+}
+
+export class Replica {
+  readonly identity: string;
+  readonly shares: OwnShares;
+  readonly kube: FakeKube;
+  readonly errors: unknown[] = [];
+  readonly inherited: Notes[] = [];
+  line = fast;
+  /** Then a request fails, and can still arrive. */
+  deadlineMs = 4_000;
+  isAble = true;
+  leads = false;
+  hasEnded = false;
+  note: Notes = {};
+  readonly #clock: FakeClock;
+  readonly #membership: Membership;
+  #thawsAt = -Infinity;
+
+  constructor(identity: string, installation: Installation) {
+    const { clock, server, clusters } = installation;
+    this.identity = identity;
+    this.#clock = clock;
+    this.kube = server.again();
+    const own: Clock = { now: () => clock.now(), after: (ms, call) => this.#after(ms, call) };
+    this.shares = new OwnShares(own);
+    this.shares.listen({ opened: (_, notes) => Object.keys(notes).length > 0 && this.inherited.push(notes) });
+    this.shares.listen({ opened: () => installation.check() });
+    this.#membership = takePart({
+      ...leaseAt,
+      kube: this.#overLine(),
+      clock: own,
+      identity,
+      shares: this.shares,
+      isAble: () => this.isAble,
+      clustersIn: (share) => clusters.get(share) ?? 0,
+      note: () => JSON.stringify(this.note),
+      onLeading: (leads) => (this.leads = leads),
+      onError: (error) => this.errors.push(error),
+      random: () => 0.5,
+      now: () => new Date(clock.now()),
+    });
+  }
+
+  open(): readonly string[] {
+    return namespaces.filter((namespace) => this.shares.isOpen(namespace));
+  }
+
+  /** A pass can begin there, or one that runs can write. */
+  writesIn(namespace: string): boolean {
+    const isAtWork = this.shares.isOpen(namespace) || !this.shares.isQuiet(shareOf(namespace));
+    return isAtWork && this.shares.mayWriteUntil(namespace) > this.#clock.now();
+  }
+
+  pass(namespace: string, ms: number): void {
+    void this.shares.during(namespace, () => new Promise((resolve) => void this.#after(ms, resolve)));
+  }
+
+  stop(): void {
+    void this.#membership.stop().then(() => (this.hasEnded = true));
+  }
+
+  /** No timer fires, and no answer is read. For ever: it is killed, and what it has sent can still arrive. */
+  freeze(ms = Infinity): void {
+    this.#thawsAt = Math.max(this.#thawsAt, this.#clock.now() + ms);
+  }
+
+  #after(ms: number, call: () => void): () => void {
+    const fire = (): void => {
+      if (this.#clock.now() >= this.#thawsAt) call();
+      else cancel = this.#clock.after(this.#thawsAt - this.#clock.now(), fire);
+    };
+    let cancel = this.#clock.after(ms, fire);
+    return () => cancel();
+  }
+
+  #overLine(): Kube {
+    const send = <T>(isChange: boolean, request: () => Promise<T>): Promise<T> =>
+      new Promise((resolve, reject) => {
+        const [there, back] = this.line(isChange);
+        const { deadlineMs } = this;
+        if (there + back > deadlineMs) this.#after(deadlineMs, () => reject(new KubeError('Timeout', 'no answer')));
+        this.#clock.after(there, () => {
+          const answer = request();
+          const answered = () => there + back <= deadlineMs && this.#after(back, () => resolve(answer));
+          answer.then(answered, answered);
+        });
+      });
+    return {
+      ...this.kube.asOther(),
+      get: (kind, at) => send(false, () => this.kube.get(kind, at)),
+      create: (kind, object) => send(true, () => this.kube.create(kind, object)),
+      patch: (kind, at, patch) =>
+        send(patch.metadata?.resourceVersion !== undefined, () => this.kube.patch(kind, at, patch)),
+    };
+  }
+}
+
+/** As before there were shares: the holder of the Lease works everywhere, until 14 s after its last renewal. */
+export class OlderOperator {
+  readonly identity: string;
+  readonly lease: HeldLease;
+  readonly #clock: FakeClock;
+  readonly #killed = new AbortController();
+  #renewedAt = -Infinity;
+
+  constructor(identity: string, installation: Installation) {
+    const { clock, server } = installation;
+    this.identity = identity;
+    this.#clock = clock;
+    const now = () => new Date(clock.now());
+    this.lease = new HeldLease({ ...leaseAt, kube: server.again(), clock, identity, durationMs: 15_000, now });
+    void this.#run(installation);
+  }
+
+  writes(): boolean {
+    return this.#clock.now() < this.#renewedAt + 14_000;
+  }
+
+  kill(): void {
+    this.#killed.abort();
+  }
+
+  async stop(note?: Notes): Promise<void> {
+    const leads = this.writes();
+    this.kill();
+    this.#renewedAt = -Infinity;
+    if (leads) await this.lease.release({}, note && JSON.stringify(note)).catch(() => undefined);
+  }
+
+  async #run(installation: Installation): Promise<void> {
+    while (!this.#killed.signal.aborted) {
+      this.#renewedAt = (await this.lease.renew().catch(() => this.#renewedAt)) ?? -Infinity;
+      if (this.writes()) installation.check();
+      await pause(this.#clock, 2_000, this.#killed.signal);
+    }
+  }
+}

@@ -1,0 +1,108 @@
+// EtcdSnapshotSchedules in tests: their controller, and a snapshot controller that does what a test says.
+import { runPass } from '../../../src/controllers/runtime/passes.ts';
+import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../src/crd/schema/etcdsnapshot.ts';
+import type { EtcdSnapshotSchedule, EtcdSnapshotScheduleSpec } from '../../../src/crd/schema/etcdsnapshotschedule.ts';
+import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../../src/crd/kinds.ts';
+import { scheduleController } from '../../../src/controllers/schedule/controller.ts';
+import { rfc3339 } from '../../../src/values/time.ts';
+import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
+import { FakeKube, type Other } from '../fakes/kube.ts';
+import type { Around } from './loop.ts';
+import { Passes } from './passes.ts';
+
+export const at = { namespace: 'prod', name: 'nightly' };
+export const clusterID = 'cafe';
+
+/** Each night at two. */
+export const scheduleSpec = (changes: Partial<EtcdSnapshotScheduleSpec> = {}): EtcdSnapshotScheduleSpec => ({
+  clusterName: 'shop',
+  schedule: '0 2 * * *',
+  suspend: false,
+  immediate: false,
+  startingDeadline: '10m',
+  failedHistoryLimit: 3,
+  template: {
+    spec: { compression: 'Zstd', verify: 'Checksum', timeout: '1h', ignoreAlarms: false, deletionPolicy: 'Delete' },
+  },
+  ...changes,
+});
+
+/** How a snapshot ends. */
+export const complete: EtcdSnapshotStatus = {
+  observedGeneration: 1,
+  result: 'Succeeded',
+  clusterID,
+  verified: 'Checksum',
+};
+export const failed: EtcdSnapshotStatus = { observedGeneration: 1, result: 'Failed', message: 'The store is down.' };
+
+export class ScheduleGround {
+  now = Date.parse('2026-01-01T12:00:00Z');
+  readonly kube = new FakeKube({ now: () => new Date(this.now) });
+  readonly others: Other = this.kube.asOther();
+
+  async create(changes: Partial<EtcdSnapshotScheduleSpec> = {}): Promise<void> {
+    const cluster = { namespace: at.namespace, name: 'shop' };
+    await this.others.create(etcdClusters, { metadata: cluster, spec: exampleSpec() });
+    const born = { metadata: {}, status: { observedGeneration: 1, clusterID } };
+    await this.others.patch(etcdClusters, cluster, born, 'status');
+    await this.others.create(etcdSnapshotSchedules, { metadata: { ...at }, spec: scheduleSpec(changes) });
+  }
+
+  async edit(spec: Partial<EtcdSnapshotScheduleSpec>): Promise<void> {
+    await this.others.patch(etcdSnapshotSchedules, at, { metadata: {}, spec });
+  }
+
+  schedule(): Promise<EtcdSnapshotSchedule> {
+    return this.others.get(etcdSnapshotSchedules, at);
+  }
+
+  async snapshots(): Promise<readonly EtcdSnapshot[]> {
+    return (await this.others.list(etcdSnapshots, { namespace: at.namespace })).items;
+  }
+
+  async names(): Promise<readonly string[]> {
+    return (await this.snapshots()).map(({ metadata }) => metadata?.name ?? '').sort();
+  }
+
+  /** Every snapshot that is not over ends like this. */
+  async end(status: EtcdSnapshotStatus = complete): Promise<void> {
+    for (const { metadata, status: before } of await this.snapshots()) {
+      if (before?.result !== undefined) continue;
+      const startTime = metadata?.creationTimestamp ?? rfc3339(this.now);
+      const patch = { metadata: {}, status: { ...status, startTime } };
+      await this.others.patch(etcdSnapshots, { ...at, name: metadata?.name ?? '' }, patch, 'status');
+    }
+  }
+
+  /** Time passes, and the schedule gets its passes. Snapshots end as `status` says. */
+  async passes(schedules: Schedules, until: string, status: EtcdSnapshotStatus | undefined = complete): Promise<void> {
+    const end = Date.parse(until);
+    while (this.now < end) {
+      await schedules.pass();
+      if (status !== undefined) await this.end(status);
+      this.now = Math.min(end, this.now + Math.max(1_000, await this.#pauseAfter(schedules)));
+    }
+    await schedules.pass();
+  }
+
+  /** Without work, the controller looks each 30 s. Nothing changes until the next run, so most of these looks are left out. */
+  async #pauseAfter({ nextMs = 300_000 }: Schedules): Promise<number> {
+    if (nextMs !== 30_000) return nextMs;
+    const { status } = await this.schedule();
+    const next = Date.parse(status?.nextScheduleTime ?? '') - this.now;
+    return next > 0 ? Math.min(next, 300_000) : nextMs;
+  }
+}
+
+/** The controller of schedules. */
+export class Schedules extends Passes {
+  constructor(ground: ScheduleGround, around?: Around) {
+    const sources = { kube: ground.kube, now: () => ground.now };
+    super(ground, (ports, key) => runPass(scheduleController, { ...ports, sources }, key), around);
+  }
+
+  pass(): Promise<void> {
+    return this.passOver(`${at.namespace}/${at.name}`);
+  }
+}

@@ -1,0 +1,15 @@
+// Lets one rule act on real objects until it has nothing to do.
+import { actOnCluster, type Actors } from '../../../src/controllers/cluster/reconcile.ts';
+import type { Rule } from '../../../src/controllers/cluster/gates/rule.ts';
+import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
+
+/** As the operator would, look by look; answers how many acts it took. */
+export async function settleRule(actors: Actors, rule: Rule, look: () => Promise<Observed>): Promise<number> {
+  for (let acts = 0; acts < 4; acts += 1) {
+    const o = await look();
+    const verdict = rule.decide(o);
+    if (verdict?.kind !== 'act') return acts;
+    await actOnCluster(actors, o, verdict.steps);
+  }
+  throw new Error(`${rule.name} finds no end`);
+}

@@ -1,0 +1,178 @@
+// EtcdSnapshots in tests: a cluster with three members, agents that answer as a test says, and operators that can be stopped at any write.
+import { taskVariable, type Answer, type Manifest } from '../../../src/agent/protocol/task.ts';
+import { runPass, type PassPorts } from '../../../src/controllers/runtime/passes.ts';
+import type { SnapshotSources } from '../../../src/controllers/snapshot/observe.ts';
+import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
+import type { EtcdSnapshot, EtcdSnapshotSpec } from '../../../src/crd/schema/etcdsnapshot.ts';
+import { etcdClusters, etcdSnapshots } from '../../../src/crd/kinds.ts';
+import { labels } from '../../../src/crd/labels.ts';
+import { snapshotController } from '../../../src/controllers/snapshot/controller.ts';
+import type { Told } from '../../../src/kube/events.ts';
+import { definitions, namespaces, pods, type Pod } from '../../../src/kube/objects.ts';
+import { exampleSpec } from '../../unit/controllers/cluster/desired/example.ts';
+import { agents } from '../builders/agents.ts';
+import { FakeKube, type Other } from '../fakes/kube.ts';
+import { guardedKube, type Around } from './loop.ts';
+
+export const at = { namespace: 'prod', name: 'first' };
+
+export const snapshotSpec = (changes: Partial<EtcdSnapshotSpec> = {}): EtcdSnapshotSpec => ({
+  clusterName: 'shop',
+  compression: 'Zstd',
+  verify: 'Checksum',
+  timeout: '1h',
+  ignoreAlarms: false,
+  deletionPolicy: 'Retain',
+  ...changes,
+});
+
+export const destination = { type: 'VolumeClaim' as const, volumeClaim: { claimName: 'backups' } };
+
+export const manifest: Manifest = {
+  format: 1,
+  snapshot: { name: at.name, uid: 'u' },
+  cluster: { namespace: at.namespace, name: 'shop', id: 'cafe' },
+  member: 'shop-b',
+  startTime: '2026-01-01T00:00:00Z',
+  completionTime: '2026-01-01T00:00:10Z',
+  etcdVersion: '3.6.16',
+  revision: '4711',
+  compactRevision: '4000',
+  hashKV: { hash: 12, revision: '4711', compactRevision: '4000' },
+  contains: ['Auth'],
+  database: { size: 2_097_152, sha256: 'aa' },
+  object: { name: 'prod/shop/x.db.zst', size: 1_048_576, sha256: 'bb', compression: 'Zstd', recipients: [] },
+  verified: 'Checksum',
+};
+
+export const stored: Answer = { ok: true, manifest, manifestName: 'prod/shop/x.json' };
+
+export const refusal = (reason: Extract<Answer, { ok: false }>['reason'], message = 'Access Denied.'): Answer => ({
+  ok: false,
+  reason,
+  message,
+});
+
+export class SnapshotGround {
+  now = Date.parse('2026-01-01T00:00:00Z');
+  readonly kube = new FakeKube({ now: () => new Date(this.now) });
+  readonly others: Other = this.kube.asOther();
+
+  async create(changes: Partial<EtcdSnapshotSpec> = {}, name = at.name): Promise<void> {
+    await this.others.create(etcdSnapshots, { metadata: { ...at, name }, spec: snapshotSpec(changes) });
+  }
+
+  /** With a destination, unless the test has others. */
+  async createCluster(backup: EtcdClusterSpec['backup'] = { destination }): Promise<void> {
+    const spec = { ...exampleSpec({ size: 3 }), backup };
+    const cluster = await this.others.create(etcdClusters, { metadata: { ...at, name: 'shop' }, spec });
+    const members = ['shop-a', 'shop-b', 'shop-c'];
+    for (const [index, name] of members.entries()) {
+      const own = { [labels.cluster]: 'shop', [labels.clusterUID]: cluster.metadata?.uid ?? '' };
+      const meta = { ...at, name, labels: own };
+      const containers = [{ name: 'etcd', image: 'example.com/etcd:v3.6.16' }];
+      await this.others.create(pods, { metadata: meta, spec: { hostname: name, subdomain: 'shop-peers', containers } });
+      const running = { metadata: {}, status: { podIP: `10.0.0.${String(index + 1)}` } };
+      await this.others.patch(pods, { ...at, name }, running, 'status');
+    }
+    const status = {
+      observedGeneration: 1,
+      clusterID: 'cafe',
+      members: members.map((name, index) => ({
+        name,
+        id: `${String(index + 1)}a`,
+        role: 'voter' as const,
+        leader: index === 0,
+        healthy: true,
+        version: '3.6.16',
+      })),
+    };
+    const reported = { metadata: {}, status };
+    await this.others.patch(etcdClusters, { ...at, name: 'shop' }, reported, 'status');
+  }
+
+  /** What the operator reads besides: its own Pod, the namespace, and the CRD. */
+  async createSurroundings(): Promise<void> {
+    const containers = [{ name: 'sidecar' }, { name: 'operator', image: 'example.com/etcd-operator:1' }];
+    await this.others.create(pods, { metadata: { namespace: 'operators', name: 'op' }, spec: { containers } });
+    // With a finalizer, as all of them have it in a real cluster.
+    const finalizers = ['kubernetes'];
+    await this.others.create(namespaces, { metadata: { name: at.namespace, finalizers } });
+    await this.others.create(definitions, { metadata: { name: 'etcdsnapshots.etcdoperator.dev', finalizers } });
+  }
+
+  /** Undefined if it does not exist. */
+  async snapshot(name = at.name): Promise<EtcdSnapshot | undefined> {
+    const { items } = await this.others.list(etcdSnapshots, { namespace: at.namespace });
+    return items.find(({ metadata }) => metadata?.name === name);
+  }
+
+  async agents(): Promise<readonly Pod[]> {
+    const { items } = await this.others.list(pods, { namespace: at.namespace });
+    return items.filter(({ metadata }) => metadata?.labels?.[labels.snapshotUID] !== undefined);
+  }
+
+  /** The kubelet: Pods that are being deleted end, and the others get this status. */
+  async agentsAre(status: Pod['status']): Promise<void> {
+    const patch = { metadata: {}, status };
+    for (const { metadata } of await this.agents()) {
+      const pod = { ...at, name: metadata?.name ?? '' };
+      if (metadata?.deletionTimestamp !== undefined) this.others.remove(pods, pod);
+      else await this.others.patch(pods, pod, patch, 'status');
+    }
+  }
+
+  /** Every agent answers this. */
+  agentsAnswer(answer: Answer): Promise<void> {
+    const terminated = { exitCode: answer.ok ? 0 : 1, message: JSON.stringify(answer) };
+    return this.agentsAre({ phase: answer.ok ? 'Succeeded' : 'Failed', containerStatuses: [ended(terminated)] });
+  }
+}
+
+const container = { name: 'agent', image: 'x', imageID: 'x', ready: false, restartCount: 0 };
+export const ended = (terminated: { exitCode: number; message?: string; reason?: string }) => ({
+  ...container,
+  state: { terminated },
+});
+export const running: Pod['status'] = {
+  phase: 'Running',
+  containerStatuses: [{ ...container, state: { running: {} } }],
+};
+
+export const taskOf = (pod: Pod | undefined): unknown =>
+  JSON.parse(pod?.spec?.containers[0]?.env?.find(({ name }) => name === taskVariable)?.value ?? 'null');
+
+/** The controller of snapshots. `pass` makes one pass over each snapshot. */
+export class Snapshots {
+  readonly events: Told[] = [];
+  readonly errors: unknown[] = [];
+  /** After how many milliseconds the last pass wants the next one. Undefined: only after a change. */
+  nextMs: number | undefined;
+  readonly #ground: SnapshotGround;
+  readonly #ports: PassPorts<SnapshotSources>;
+
+  constructor(ground: SnapshotGround, around: Around = (_, go) => go()) {
+    this.#ground = ground;
+    this.#ports = {
+      sources: {
+        kube: ground.kube,
+        now: () => ground.now,
+        agents,
+      },
+      kube: guardedKube(() => ground.kube, around),
+      mayWrite: () => undefined,
+      later: (_, ms) => (this.nextMs = ms),
+      onNews: (_, event) => this.events.push(event),
+    };
+  }
+
+  async pass(): Promise<void> {
+    const { items } = await this.#ground.others.list(etcdSnapshots, { namespace: at.namespace });
+    for (const { metadata } of items) {
+      this.nextMs = undefined;
+      await runPass(snapshotController, this.#ports, `${at.namespace}/${metadata?.name ?? ''}`).catch(
+        (error: unknown) => this.errors.push(error),
+      );
+    }
+  }
+}

@@ -1,0 +1,237 @@
+// Which history and which snapshot a restore to a moment takes, and what it says if it cannot. All times are seconds after 03:00:00.
+import { describe, expect, test } from '@jest/globals';
+import { answerTo } from '../../../../src/agent/failure.ts';
+import { Chain } from '../../../../src/agent/history/chain.ts';
+import { choose } from '../../../../src/agent/replay/choose.ts';
+import type { Replay, Target } from '../../../../src/agent/protocol/replay-task.ts';
+import { rfc3339 } from '../../../../src/values/time.ts';
+import { at, WrittenHistory, WrittenPart } from '../../../support/builders/histories.ts';
+import { task } from '../../../support/builders/snapshot-task.ts';
+
+const newest = { target: 'Newest' } as const;
+const time = (second: number): Target => ({ target: 'Time', time: rfc3339(at(second)) });
+const revision = (number: number): Target => ({ target: 'Revision', revision: String(number) });
+const ofOther = { cluster: { ...task.cluster, id: 'beef' } };
+
+type More = Pick<Replay, 'orLess' | 'askedTime' | 'ofAnyCluster'>;
+
+/** The revision of the snapshot and the last one of the stretch, or the refusal. */
+async function chosen(history: WrittenHistory, target: Target, named?: string, more: More = {}) {
+  const listing = await history.shelf.listing();
+  const given = (await history.shelf.snapshots()).find(({ manifestName }) => manifestName === named);
+  try {
+    const { snapshot, way, warning } = choose(listing, { ...target, copy: '', ...more }, given);
+    return { base: Number(snapshot.manifest.revision), last: way && Number(way.stretch.last), warning };
+  } catch (error) {
+    return answerTo(error);
+  }
+}
+
+/** Revisions 10 to 30, from second 5 to 20. */
+async function begun() {
+  const history = new WrittenHistory();
+  const part = await history.part(0, 10);
+  const first = history.snapshot(4, 10);
+  await part.upTo(10, 20);
+  await part.upTo(20, 30);
+  return { history, part, first };
+}
+
+const refusal = (reason: string, ...words: readonly string[]) => ({
+  reason,
+  message: expect.stringMatching(new RegExp(`^(?=.{0,140}$).*${words.join('.*')}`)),
+});
+
+describe('a moment that the history lacks is refused', () => {
+  test.each([time(1), time(21), revision(9), revision(31)])('%j: with the range', async (target) => {
+    const { history } = await begun();
+    expect(await chosen(history, target)).toMatchObject(
+      refusal('MomentNotCovered', '03:00:05Z', '10', '03:00:20Z', '30'),
+    );
+  });
+
+  test.each([time(25), revision(35)])(
+    '%j in an interruption: with the nearest moments on both sides',
+    async (target) => {
+      const { history } = await begun();
+      const next = await history.part(30, 40, { cause: 'Compacted' });
+      history.snapshot(32, 40);
+      await next.upTo(40, 50);
+      expect(await chosen(history, target)).toMatchObject(
+        refusal('MomentNotCovered', '03:00:20Z', '30', '03:00:33Z', '40'),
+      );
+    },
+  );
+
+  test('in a span where the recorder was late, only a revision counts', async () => {
+    const { history, part } = await begun();
+    await part.upTo(40, 40, { late: { from: at(20), until: at(40) } });
+    expect(await chosen(history, time(30))).toMatchObject(refusal('MomentNotCovered', 'late', 'Revision'));
+    expect(await chosen(history, revision(35))).toMatchObject({ base: 10 });
+  });
+
+  test('a time after the operation, also when it has come', async () => {
+    const { history } = await begun();
+    expect(await chosen(history, time(20), '', { askedTime: rfc3339(at(5)) })).toMatchObject({
+      reason: 'MomentNotCovered',
+    });
+    expect(await chosen(history, time(20), '', { askedTime: rfc3339(at(19)) })).toMatchObject({ base: 10 });
+  });
+
+  test('without a history, unless nobody can decide', async () => {
+    const history = new WrittenHistory();
+    const named = history.snapshot(4, 10);
+    expect(await chosen(history, newest, named)).toMatchObject(refusal('MomentNotCovered', 'no history'));
+    expect(await chosen(history, newest, named, { orLess: true })).toEqual({ base: 10, warning: expect.any(String) });
+  });
+});
+
+test('a time with a comma is restored, and a text that only Kubernetes takes for a time is refused', async () => {
+  const { history } = await begun();
+  const written = (text: string) => chosen(history, { target: 'Time', time: text });
+  expect(await written('2026-12-18T03:00:15,123456789+00:00')).toMatchObject({ base: 10 });
+  expect(await written('2026-12-18T03:00:15:123Z')).toMatchObject(refusal('MomentNotCovered', 'no time'));
+});
+
+describe('a snapshot names the history, and the revision chooses the base', () => {
+  test('an earlier or a later one', async () => {
+    const { history, part, first } = await begun();
+    const second = history.snapshot(22, 30);
+    await part.upTo(30, 40);
+    expect(await chosen(history, revision(25), second)).toMatchObject({ base: 10 });
+    expect(await chosen(history, revision(35), first)).toMatchObject({ base: 30 });
+  });
+
+  test('of two histories with one cluster ID', async () => {
+    const { history, first } = await begun();
+    const again = await history.part(30, 15, { cause: 'Diverged' });
+    const second = history.snapshot(32, 15);
+    await again.upTo(40, 27);
+    expect(await chosen(history, revision(25))).toMatchObject({ reason: 'SnapshotUnclear' });
+    expect(await chosen(history, revision(25), first)).toMatchObject({ base: 10, last: 30 });
+    expect(await chosen(history, revision(25), second)).toMatchObject({ base: 15, last: 27 });
+    expect(await chosen(history, newest, first)).toEqual({ base: 10, last: 30 });
+    expect(await chosen(history, newest, first, { orLess: true })).toEqual({ base: 15, last: 27 });
+  });
+
+  test('of one etcd cluster, unless it only shows the folder', async () => {
+    const { history, first } = await begun();
+    const restored = await history.part(30, 1000, { clusterID: 'beef' });
+    const second = history.snapshot(32, 1000, ofOther);
+    await restored.upTo(40, 1010);
+    expect(await chosen(history, newest, first)).toEqual({ base: 10, last: 30 });
+    expect(await chosen(history, newest)).toEqual({ base: 1000, last: 1010 });
+    expect(await chosen(history, time(15), second)).toMatchObject({ reason: 'MomentNotCovered' });
+    expect(await chosen(history, time(15), second, { ofAnyCluster: true })).toMatchObject({ base: 10 });
+  });
+});
+
+describe('the newest moment', () => {
+  test('is not that of a cluster that was created again, but empty', async () => {
+    const { history } = await begun();
+    const empty = await history.part(30, 1, { clusterID: 'beef' });
+    history.snapshot(32, 1, ofOther);
+    await empty.upTo(40, 2);
+    expect(await chosen(history, newest)).toMatchObject(refusal('SnapshotUnclear', 'cafe'));
+  });
+
+  test('is a snapshot, if the recorder has stopped before it', async () => {
+    const { history, first } = await begun();
+    history.snapshot(3600, 500);
+    expect(await chosen(history, newest, first)).toEqual({ base: 500, warning: expect.stringContaining('03:00:20Z') });
+  });
+
+  test('is no snapshot from before the volumes went back in time', async () => {
+    const { history } = await begun();
+    history.snapshot(22, 35);
+    await (await history.part(30, 15, { cause: 'Diverged' })).upTo(40, 20);
+    expect(await chosen(history, newest)).toMatchObject({ reason: 'MomentNotCovered' });
+  });
+
+  test('is refused behind an interruption without a snapshot, unless nobody can decide', async () => {
+    const { history, first } = await begun();
+    await (await history.part(30, 40, { cause: 'Compacted' })).upTo(40, 50);
+    expect(await chosen(history, newest)).toMatchObject(refusal('MomentNotCovered', '03:00:20Z', '30'));
+    const less = await chosen(history, newest, first, { orLess: true });
+    expect(less).toEqual({ base: 10, last: 30, warning: expect.any(String) });
+  });
+});
+
+test('a time is refused where a branch lacks writes that another recorder had earlier', async () => {
+  const { history, part } = await begun();
+  const { end } = await part.upTo(21, 30);
+  await new WrittenPart(new Chain(history.shelf, [], part.chain.part, end), 30).upTo(120, 32);
+  // The clock is ahead at first.
+  await part.upTo(700, 30);
+  await part.upTo(760, 32);
+  await part.upTo(800, 33);
+  expect(await chosen(history, time(730))).toMatchObject({ reason: 'MomentNotCovered' });
+  expect(await chosen(history, time(800))).toMatchObject({ last: 33 });
+});
+
+describe('with recorders that overlap, the newest moment', () => {
+  /** A recorder returns from a lost node at second 30 for 3 s, and the other one goes on to revision 60. */
+  async function withStale(cause: 'Compacted' | 'Diverged', ahead = 0) {
+    const history = new WrittenHistory();
+    const part = await history.part(0, 10, { cause });
+    history.snapshot(4, 10);
+    await part.upTo(29, 39);
+    await (await history.part(30 + ahead, 40, { cause })).upTo(33 + ahead, 43);
+    await part.upTo(35, 45);
+    await part.upTo(60, 60);
+    return history;
+  }
+
+  test.each(['Compacted', 'Diverged'] as const)('is that of the one that reaches furthest: %s', async (cause) => {
+    const history = await withStale(cause);
+    expect(await chosen(history, newest)).toEqual({ base: 10, last: 60 });
+    history.snapshot(31, 41);
+    expect(await chosen(history, newest)).toEqual({ base: 41, last: 60 });
+    for (const target of [time(32), revision(42)]) expect(await chosen(history, target)).toMatchObject({ last: 60 });
+  });
+
+  test('is so also if the clock of the stale one is ahead', async () => {
+    expect(await chosen(await withStale('Compacted', 3600), newest)).toEqual({ base: 10, last: 60 });
+  });
+
+  test('is not on a branch that has the later time and fewer writes', async () => {
+    const { history, part } = await begun();
+    const { end } = await part.upTo(21, 30);
+    await new WrittenPart(new Chain(history.shelf, [], part.chain.part, end), 30).upTo(3000, 31);
+    await part.upTo(40, 50);
+    expect(await chosen(history, newest)).toEqual({ base: 10, last: 50 });
+  });
+
+  test.each([18, 100])('is unclear beside a rehearsal that ends at second %i, as are their times', async (end) => {
+    const { history, part, first } = await begun();
+    const rehearsal = await history.part(12, 1000, { clusterID: 'beef' });
+    history.snapshot(13, 1000, ofOther);
+    await rehearsal.upTo(end, 1010);
+    await part.upTo(60, 50);
+    for (const target of [newest, time(13), time(15)])
+      expect(await chosen(history, target)).toMatchObject({ reason: 'SnapshotUnclear' });
+    expect(await chosen(history, newest, first)).toEqual({ base: 10, last: 50 });
+  });
+
+  test('is that of a restored cluster whose clock is some seconds behind', async () => {
+    const { history } = await begun();
+    const restored = await history.part(12, 1000, { clusterID: 'beef' });
+    history.snapshot(14, 1000, ofOther);
+    await restored.upTo(60, 1010);
+    expect(await chosen(history, newest)).toEqual({ base: 1000, last: 1010 });
+  });
+
+  test('is unclear if volumes went back in time, and the clock too', async () => {
+    const { history, part } = await begun();
+    await part.upTo(3600, 30);
+    await (await history.part(200, 15, { cause: 'Diverged' })).upTo(210, 20);
+    expect(await chosen(history, newest)).toMatchObject({ reason: 'SnapshotUnclear' });
+  });
+
+  test('is a snapshot with more writes, also if the clock of the recorder was ahead of it', async () => {
+    const { history, part } = await begun();
+    await part.upTo(7200, 30);
+    history.snapshot(3600, 500);
+    expect(await chosen(history, newest)).toMatchObject({ base: 500 });
+  });
+});

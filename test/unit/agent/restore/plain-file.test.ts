@@ -1,0 +1,118 @@
+// Which files of other tools the agent takes for a restore, and what it says about the others.
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { answerTo } from '../../../../src/agent/failure.ts';
+import { fetchSnapshot } from '../../../../src/agent/fetch-snapshot.ts';
+import type { FetchTask } from '../../../../src/agent/protocol/task.ts';
+import { databaseFile, databaseOf, databaseWithAuth } from '../../../support/builders/databases.ts';
+import { numbersOf } from '../../../support/builders/histories.ts';
+import { MemoryStore } from '../../../support/fakes/memory-store.ts';
+
+let volume: string;
+beforeEach(async () => {
+  volume = await mkdtemp(join(tmpdir(), 'plain-file-'));
+});
+afterEach(() => rm(volume, { recursive: true }));
+
+function fetched(content: Uint8Array, more: Partial<FetchTask> = {}) {
+  const task: FetchTask = {
+    kind: 'Fetch',
+    destination: { type: 'S3', prefix: 'backups' },
+    file: 'db-2026',
+    version: '3.6.16',
+    quota: 2 ** 30,
+    acceptsAuth: false,
+    folder: join(volume, '.restore'),
+    dataDir: join(volume, '.data'),
+    ...more,
+  };
+  const store = new MemoryStore(new Map([['backups/db-2026', Buffer.from(content)]]));
+  const tools = { store, identities: volume, progress: () => undefined, stopping: new AbortController().signal };
+  return fetchSnapshot(task, tools).catch(answerTo);
+}
+
+const download = () => readFile(join(volume, '.restore/snapshot.db'));
+const snapshot = databaseFile('3.6');
+const changed = (at: number): Buffer => Buffer.from(snapshot).fill(~(snapshot[at] ?? 0) & 255, at, at + 1);
+const tar = Buffer.concat([Buffer.from('etcd-snapshot.db'.padEnd(257, '\0').concat('ustar').padEnd(512)), snapshot]);
+
+test.each<[string, Buffer]>([
+  ['a snapshot', snapshot],
+  ['with gzip', gzipSync(snapshot)],
+  ['with zstd', zstdCompressSync(snapshot)],
+  ['a database without a digest', databaseOf('3.6')],
+  ['a database with room for more pages', Buffer.concat([databaseOf('3.6'), Buffer.alloc(8192)])],
+])('%s becomes a snapshot with a digest', async (_, content) => {
+  expect(await fetched(content)).toMatchObject({ manifestName: 'backups/db-2026', reached: { revision: '243' } });
+  expect((await download()).equals(snapshot)).toBe(true);
+});
+
+test('a file with age needs its key', async () => {
+  const [identity, encrypter] = [await generateX25519Identity(), new Encrypter()];
+  encrypter.addRecipient(await identityToRecipient(identity));
+  const content = await encrypter.encrypt(gzipSync(snapshot));
+  expect(await fetched(content)).toMatchObject({ reason: 'DecryptionFailed' });
+  await writeFile(join(volume, 'key'), identity);
+  expect(await fetched(content)).toMatchObject({ ok: true });
+});
+
+test('the answer warns of a missing digest, and of the alarm CORRUPT', async () => {
+  const warningOf = async (content: Buffer): Promise<unknown> => Object(await fetched(content)).reached.warning;
+  expect(await warningOf(databaseFile('3.6-auth-was-on'))).toBeUndefined();
+  expect(await warningOf(databaseOf('3.6-auth-was-on'))).toContain('last writes');
+  expect(await warningOf(snapshot)).toContain('CORRUPT');
+});
+
+test.each<[string, Buffer, string]>([
+  ['an empty file', Buffer.alloc(0), 'empty'],
+  ['a tar archive', tar, 'tar archive'],
+  ['an archive of k0s', gzipSync(tar), 'tar archive'],
+  ['a zip archive', Buffer.from('PK\u0003\u0004'), 'zip archive'],
+  ['a page of a proxy', Buffer.from('\n<!DOCTYPE html><title>403</title>'), 'HTML'],
+  ['a manifest', Buffer.from('{"format":1}'), 'location.manifest'],
+  ['the database of kine', Buffer.from('SQLite format 3\0'), 'SQLite'],
+  ['text', Buffer.from('Error: context deadline exceeded'), 'no database of etcd'],
+  ['a file that is cut at a page', snapshot.subarray(0, 5 * 4096), 'ends after'],
+  ['a file that is cut in its digest', snapshot.subarray(0, -1), 'its end'],
+  ['gzip that is cut', gzipSync(snapshot).subarray(0, 4000), 'damaged'],
+  ['a changed byte', changed(snapshot.length - 100), 'digest'],
+  [
+    'the database of another program',
+    Buffer.from(databaseOf('3.6').toString('latin1').replaceAll('meta', 'mota'), 'latin1'),
+    'another program',
+  ],
+])('%s is refused with its cause', async (_, content, words) => {
+  expect(await fetched(content)).toEqual({
+    ok: false,
+    reason: 'SnapshotDamaged',
+    message: expect.stringContaining(words),
+  });
+});
+
+test.each<[string, Buffer, Partial<FetchTask>]>([
+  ['SnapshotTooNew', databaseFile('3.7-new'), {}],
+  ['SnapshotTooNew', databaseFile('3.5'), { version: '3.4.31' }],
+  ['SnapshotHasAuth', databaseWithAuth(), {}],
+  ['VolumeTooSmall', snapshot, { quota: 4096 }],
+  ['SnapshotNotFound', snapshot, { file: 'db-2025' }],
+  ['SnapshotNotFound', snapshot, { file: '../backups/db-2026' }],
+])('a whole file can still be refused: %s', async (reason, content, more) => {
+  expect(await fetched(content, more)).toMatchObject({ reason });
+});
+
+test.each(['backups/db-2026', '/db-2026', './db-2026'])('the name can be written as %s', async (file) => {
+  expect(await fetched(snapshot, { file })).toMatchObject({ ok: true });
+});
+
+test('a snapshot that is cut or changed anywhere is refused as damaged', async () => {
+  const next = numbersOf(33);
+  const places = Array.from({ length: 40 }, (_, n) => next(n % 2 === 0 ? snapshot.length - 32 : 4200));
+  for (const at of places) {
+    for (const content of [snapshot.subarray(0, at), changed(at)])
+      expect({ at, ...(await fetched(content)) }).toMatchObject({ at, reason: 'SnapshotDamaged' });
+  }
+}, 60_000);

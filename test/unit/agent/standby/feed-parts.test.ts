@@ -1,0 +1,119 @@
+import { once } from 'node:events';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { fromBinary } from '@bufbuild/protobuf';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import type { Entry } from '../../../../src/agent/history/entry.ts';
+import { feeders } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { feederPort } from '../../../../src/agent/protocol/feed-task.ts';
+import { verdictOf } from '../../../../src/agent/standby/hash.ts';
+import { securedRequest, securedServer } from '../../../../src/agent/protocol/secured.ts';
+import { Spool } from '../../../../src/agent/standby/spool.ts';
+import { userChanges, type Users } from '../../../../src/agent/standby/users.ts';
+import { InternalRaftRequestSchema } from '../../../../src/etcd/gen/stream_pb.ts';
+
+describe('the spool', () => {
+  let folder: string;
+  beforeAll(async () => void (folder = await mkdtemp(join(tmpdir(), 'spool-'))));
+  afterAll(() => rm(folder, { recursive: true }));
+
+  const limits = { batch: 2_000, memory: 6_000, disk: 1_000_000 };
+  const entry = (n: number): Entry => ({
+    kind: 'Transaction',
+    request: Buffer.alloc(750),
+    revision: BigInt(n),
+    time: 0,
+  });
+  const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
+
+  test('keeps the order over memory and disk, and no time comes before its entries', async () => {
+    using spool = new Spool(folder, limits);
+    const taken: bigint[] = [];
+    function take(): void {
+      const { entries = [], completeTime = -1 } = spool.take() ?? {};
+      taken.push(...entries.map(({ revision }) => revision));
+      expect(completeTime).toBeLessThan(taken.length);
+    }
+    for (const n of numbers(100)) {
+      spool.add([entry(n)]);
+      spool.complete(n);
+      if (n % 7 === 0) take();
+      expect(spool.isFull).toBe(false);
+    }
+    expect((await readdir(folder)).length).toBeGreaterThan(20);
+    while (spool.batches > 0) take();
+    expect(taken).toEqual(numbers(100).map(BigInt));
+    expect(await readdir(folder)).toEqual([]);
+  });
+
+  test.each([
+    ['its limit', () => new Spool(folder, { ...limits, disk: 4_000 })],
+    ['a disk that takes nothing', () => new Spool(join(folder, 'missing'), limits)],
+  ])('is full at %s, and loses nothing', (_, open) => {
+    using spool = open();
+    spool.add(numbers(20).map(entry));
+    expect(spool.isFull).toBe(true);
+    expect(numbers(spool.batches).flatMap(() => spool.take()?.entries)).toHaveLength(20);
+    expect(spool.isFull).toBe(false);
+  });
+});
+
+describe('the changes of users', () => {
+  const root = (hash?: string): Users => ({
+    auth: [
+      { kind: 'Enabled' },
+      { kind: 'Role', role: 'root' },
+      { kind: 'User', user: 'root' },
+      { kind: 'UserRole', user: 'root', role: 'root' },
+    ],
+    passwords: new Map(hash === undefined ? [] : [['root', hash]]),
+  });
+  const changes = (have: Users, wanted: Users) =>
+    userChanges(have, wanted).map((bytes) => Object.keys(fromBinary(InternalRaftRequestSchema, bytes)).at(-1));
+
+  test('are none between equal sides', () => {
+    expect([...changes(root('a'), root('a')), ...changes(root(), root())]).toEqual([]);
+  });
+
+  test('are one for a new password', () => {
+    expect(changes(root('a'), root('b'))).toEqual(['authUserChangePassword']);
+  });
+
+  test('make a user again that had no password, and root only while authentication is off', () => {
+    const gone = ['authDisable', 'authUserRevokeRole', 'authUserDelete'];
+    expect(changes(root(), root('a'))).toEqual([
+      ...gone,
+      'authUserAdd',
+      'authUserGrantRole',
+      'authEnable',
+      'authUserChangePassword',
+    ]);
+  });
+});
+
+test('hashes say nothing unless all sides have compacted the same revisions', () => {
+  const at = (hash: number, compactRevision = 5n) => ({ hash, compactRevision });
+  const sides = [
+    [at(1), at(1)],
+    [at(1), at(2)],
+    [at(1), at(2, 6n)],
+    [at(1), undefined],
+  ];
+  expect(sides.map(verdictOf)).toEqual(['Equal', 'Different', 'Unknown', 'Unknown']);
+});
+
+test('the port of the feeder answers only a client with its key, and nobody while it has none', async () => {
+  const host = `127.${process.pid % 250}.${Math.floor(process.pid / 250) % 250}.39`;
+  let key = 'right';
+  await using server = securedServer(
+    () => key,
+    (_, answer) => answer.end('the base'),
+  );
+  await once(server.listen(feederPort, host), 'listening');
+  expect(await text(await securedRequest({ host, key }, '/', AbortSignal.timeout(5_000)))).toBe('the base');
+  await expect(feeders.state({ host, key: 'wrong' })).rejects.toThrow(/EPROTO|ERR_SSL/);
+  key = '';
+  await expect(feeders.state({ host, key })).rejects.toThrow(/EPROTO|ERR_SSL/);
+});

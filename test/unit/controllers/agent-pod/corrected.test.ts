@@ -1,0 +1,204 @@
+// A corrected setting reaches the Pod of an EtcdSnapshot that does not start, also after the end of the cluster.
+import { describe, expect, test } from '@jest/globals';
+import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import { configMaps, type Pod } from '../../../../src/kube/objects.ts';
+import {
+  before,
+  ofSnapshots,
+  onlyAgent,
+  operatorWith,
+  remove,
+  shop,
+  type Working,
+} from '../../../support/builders/agent-pods.ts';
+import { at, refusal, running, stored } from '../../../support/loop/snapshots.ts';
+
+const unschedulable: Pod['status'] = {
+  phase: 'Pending',
+  conditions: [{ type: 'PodScheduled', status: 'False', message: '3 nodes had untolerated taints' }],
+};
+const tolerations = [{ key: 'databases', operator: 'Exists' }];
+const team = { inheritedMetadata: { labels: { team: 'db' } } };
+
+async function passes({ operator }: Working, count: number): Promise<void> {
+  for (let left = count; left > 0; left -= 1) await operator.pass();
+}
+
+async function begun(kind: keyof typeof before, status: Pod['status'], spec = {}): Promise<Working> {
+  const working = await operatorWith(spec);
+  await before[kind](working);
+  await working.operator.pass();
+  await working.ground.agentsAre(status);
+  return working;
+}
+
+const statusOf = async ({ ground }: Working) => (await ground.snapshot())?.status;
+
+const kept = { ...at, name: 'shop-agent-settings' };
+const write = ({ ground }: Working, text: string) =>
+  ground.others.patch(configMaps, kept, { data: { 'spec.json': text } });
+
+/** The store refuses the agent, and this time passes. */
+async function agentsAfterFailure({ ground, operator }: Working, ms: number): Promise<readonly Pod[]> {
+  await ground.agentsAnswer(refusal('StoreRefused'));
+  await operator.pass();
+  ground.now += ms;
+  await operator.pass();
+  return ground.agents();
+}
+
+describe.each(['snapshot', 'verification', 'deletion'] as const)('%s', (kind) => {
+  test.each<[object, Record<string, unknown>]>([
+    [{ pod: { tolerations } }, { spec: { tolerations } }],
+    [{ image: { pullSecrets: [{ name: 'key' }] } }, { spec: { imagePullSecrets: [{ name: 'key' }] } }],
+    [team, { metadata: { labels: { team: 'db' } } }],
+  ])('a Pod that waits is replaced after %j, and only then', async (spec, expected) => {
+    const working = await begun(kind, unschedulable);
+    const { metadata } = await onlyAgent(working);
+    await passes(working, 2);
+    expect((await onlyAgent(working)).metadata?.uid).toBe(metadata?.uid);
+    await working.ground.others.patch(etcdClusters, shop, { spec });
+    await passes(working, 2);
+    expect(await onlyAgent(working)).toMatchObject(expected);
+  });
+
+  test('an agent that works goes on', async () => {
+    const working = await begun(kind, running);
+    const { metadata } = await onlyAgent(working);
+    await working.ground.others.patch(etcdClusters, shop, { spec: team });
+    await passes(working, 2);
+    expect((await onlyAgent(working)).metadata?.uid).toBe(metadata?.uid);
+  });
+
+  test('the pauses do not grow while Kubernetes refuses the Pod', async () => {
+    const working = await operatorWith();
+    const { ground, operator } = working;
+    await before[kind](working);
+    for (let refused = 0; refused < 8; refused += 1) {
+      ground.kube.fail({ verb: 'create', kind: 'Pod', error: new KubeError('Invalid', 'a label is missing') });
+      await operator.pass();
+      expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt: 1, reason: 'AgentNotStarted' });
+      ground.now += 10_000;
+    }
+    await ground.others.patch(etcdClusters, shop, { spec: team });
+    await operator.pass();
+    expect((await onlyAgent(working)).metadata?.labels).toMatchObject({ team: 'db' });
+    expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
+  });
+
+  test('nor while Pods do not start', async () => {
+    const working = await begun(kind, unschedulable);
+    for (let late = 0; late < 6; late += 1) {
+      working.ground.now += 300_000;
+      await working.operator.pass();
+      working.ground.now += 10_000;
+      await working.operator.pass();
+      await working.ground.agentsAre(unschedulable);
+    }
+    expect(await agentsAfterFailure(working, 20_000)).toHaveLength(1);
+  });
+});
+
+describe.each(ofSnapshots)('%s that the store refuses', (kind) => {
+  const backup = { agent: { env: [{ name: 'HTTPS_PROXY', value: 'http://proxy.example.com' }] } };
+
+  test('a corrected setting ends the pause, once', async () => {
+    const working = await begun(kind, running, team);
+    const { ground, operator } = working;
+    for (const pauseMs of [10_000, 20_000, 40_000]) await agentsAfterFailure(working, pauseMs);
+    expect(await agentsAfterFailure(working, 10_000)).toEqual([]);
+    if (kind === 'deletion without the cluster') await write(working, JSON.stringify({ backup }));
+    else await ground.others.patch(etcdClusters, shop, { spec: { backup } });
+    await operator.pass();
+    expect(JSON.stringify(await ground.agents())).toContain('HTTPS_PROXY');
+    expect([await agentsAfterFailure(working, 60_000), operator.errors]).toEqual([[], []]);
+  });
+});
+
+test('a deletion that never answers has an end, and another one follows', async () => {
+  const working = await begun('deletion', running);
+  working.ground.now += 900_000;
+  await working.operator.pass();
+  expect((await statusOf(working))?.lastFailure).toMatchObject({ attempt: 1, reason: 'StoreUnreachable' });
+  working.ground.now += 10_000;
+  await working.operator.pass();
+  expect((await onlyAgent(working)).status).toEqual({ phase: 'Pending' });
+});
+
+describe('the settings for the time after the cluster', () => {
+  const names = async ({ ground }: Working) =>
+    (await ground.others.list(configMaps, { namespace: at.namespace })).items.map(({ metadata }) => metadata?.name);
+
+  test('can be corrected where the status says', async () => {
+    const working = await begun('deletion without the cluster', unschedulable, team);
+    await working.operator.pass();
+    expect((await statusOf(working))?.message).toContain(kept.name);
+    await write(working, JSON.stringify({ backup: { agent: { tolerations } } }));
+    await passes(working, 2);
+    expect((await onlyAgent(working)).spec?.tolerations).toEqual(tolerations);
+  });
+
+  test.each(['pod: {}', '[1]', '{"pod":{"tolerations":"all"}}', '{"pod":{"tolerations":[null]}}', '{"labels":{}}'])(
+    'the status names a mistake such as %s',
+    async (text) => {
+      const working = await operatorWith(team);
+      await before['deletion without the cluster'](working);
+      await write(working, text);
+      await working.operator.pass();
+      expect([(await statusOf(working))?.message, working.operator.errors]).toEqual([
+        expect.stringContaining('spec.json'),
+        [],
+      ]);
+    },
+  );
+
+  test('are those of the last snapshot', async () => {
+    const working = await begun('snapshot', running, team);
+    await working.ground.others.patch(etcdClusters, shop, { spec: { inheritedMetadata: { labels: { team: 'new' } } } });
+    await working.operator.pass();
+    const { data, metadata } = await working.ground.others.get(configMaps, kept);
+    expect([data?.['spec.json'], metadata?.labels?.['team']]).toEqual([expect.stringContaining('"new"'), 'new']);
+  });
+
+  test('are also kept for a snapshot that was complete before', async () => {
+    const working = await operatorWith();
+    await before.deletion(working);
+    // Only the complete one is left.
+    working.ground.others.remove(etcdSnapshots, at);
+    await working.ground.others.patch(etcdClusters, shop, { spec: team });
+    await working.operator.pass();
+    expect(await names(working)).toEqual([kept.name]);
+  });
+
+  test('end with the last EtcdSnapshot', async () => {
+    const working = await begun('deletion without the cluster', running, team);
+    await working.ground.agentsAnswer({ ok: true });
+    await working.operator.pass();
+    expect(await names(working)).toEqual([kept.name]);
+    await remove(working, 'second');
+    await working.operator.pass();
+    expect(await names(working)).toEqual([]);
+  });
+
+  test('need no ConfigMap if there are none', async () => {
+    expect(await names(await begun('snapshot', running))).toEqual([]);
+  });
+
+  test('do not replace a ConfigMap of somebody else', async () => {
+    const working = await operatorWith(team);
+    await working.ground.others.create(configMaps, { metadata: kept, data: { mine: 'x' } });
+    await before.verification(working);
+    expect((await working.ground.others.get(configMaps, kept)).data).toEqual({ mine: 'x' });
+  });
+
+  test('stop no snapshot if Kubernetes refuses them', async () => {
+    const working = await operatorWith(team);
+    working.ground.kube.forbid('create', 'ConfigMap');
+    await before.snapshot(working);
+    await working.operator.pass();
+    await working.ground.agentsAnswer(stored);
+    await working.operator.pass();
+    expect([(await statusOf(working))?.result, working.operator.errors]).toEqual(['Succeeded', []]);
+  });
+});

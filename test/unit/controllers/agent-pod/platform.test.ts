@@ -1,0 +1,120 @@
+// With `pod.securityProfile: Platform`, no Pod names a user or a group. If a Pod does not start for its user, the status leads to the field.
+import { describe, expect, test } from '@jest/globals';
+import { containersOf } from '../../../../src/controllers/cluster/desired/container.ts';
+import { desiredPod, hashesOf } from '../../../../src/controllers/cluster/desired/pod.ts';
+import { waitOf } from '../../../../src/controllers/agent-pod/state.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import { pods } from '../../../../src/kube/objects.ts';
+import {
+  before,
+  operatorWith,
+  podFor,
+  podKinds,
+  reported,
+  type PodKind,
+} from '../../../support/builders/agent-pods.ts';
+import { all, apply, edit, settled } from '../../../support/loop/lifecycle.ts';
+import { untilTrue } from '../../../support/loop/loop-end.ts';
+import { Ground, Operator, type Around } from '../../../support/loop/loop.ts';
+import { refusalFor, wrongGroup, wrongUser } from '../../../support/fakes/openshift.ts';
+import { examplePod, exampleSpec, settings, type SpecChanges } from '../cluster/desired/example.ts';
+
+const platform = { securityProfile: 'Platform' } as const;
+const restricted = {
+  runAsNonRoot: true,
+  fsGroupChangePolicy: 'OnRootMismatch',
+  seccompProfile: { type: 'RuntimeDefault' },
+};
+
+const made = async (kind: PodKind | 'member', spec: SpecChanges) =>
+  kind === 'member' ? desiredPod(examplePod(spec)) : podFor(kind, spec);
+
+describe.each([...podKinds, 'member' as const])('%s', (kind) => {
+  test('names no user and no group, and is restricted otherwise', async () => {
+    const pod = await made(kind, { pod: platform });
+    expect(pod.spec?.securityContext).toEqual(restricted);
+    for (const { securityContext } of containersOf(pod)) {
+      const capabilities = { drop: ['ALL'] };
+      expect(securityContext).toEqual({ allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities });
+    }
+  });
+
+  test('has the numbers that the spec names, also those of the default', async () => {
+    const securityContext = { fsGroup: 65532, supplementalGroups: [5000] };
+    const pod = await made(kind, { pod: { ...platform, securityContext } });
+    expect(pod.spec?.securityContext).toEqual({ ...restricted, ...securityContext });
+  });
+});
+
+test('Restricted is the default, so writing it restarts no member. Platform does', () => {
+  const hashFor = (pod: SpecChanges['pod'] = {}) => hashesOf(exampleSpec({ pod }), settings, '3.6.16').pod;
+  expect(hashFor({ securityProfile: 'Restricted' })).toBe(hashFor());
+  expect(hashFor(platform)).not.toBe(hashFor());
+});
+
+describe('OpenShift refuses the Pod', () => {
+  const refusal = (...causes: readonly string[]) =>
+    new KubeError('Forbidden', `create Pod shop/etcd-a: pods "etcd-a" is forbidden: ${refusalFor(...causes)}`);
+
+  async function planAfter(answer: KubeError) {
+    const ground = new Ground();
+    await apply(ground, { size: 1 });
+    const refusing: Around = (write, go) => (write === 'create Pod' ? Promise.reject(answer) : go());
+    const plan = async () => (await ground.cluster()).status?.plan;
+    await untilTrue(ground, new Operator(ground, refusing), async () => (await plan())?.action !== undefined);
+    return plan();
+  }
+
+  test.each([[wrongUser], [wrongGroup], [wrongGroup, wrongUser]])('of a member for %s', async (...causes) => {
+    expect(await planAfter(refusal(...causes))).toMatchObject({
+      message: expect.stringContaining('Invalid value'),
+      action: expect.stringContaining('`pod.securityProfile` to Platform'),
+    });
+  });
+
+  test('of a member for something else: the status has that cause, and no advice about users', async () => {
+    const cause = '.containers[0].capabilities.add: Invalid value: "SYS_NICE"';
+    expect(await planAfter(refusal(cause))).toMatchObject({
+      message: expect.stringContaining('SYS_NICE'),
+      action: expect.not.stringContaining('securityProfile'),
+    });
+  });
+
+  test('of an agent', async () => {
+    const working = await operatorWith();
+    await before.snapshot(working);
+    working.ground.kube.fail({ verb: 'create', kind: 'Pod', error: refusal(wrongGroup, wrongUser) });
+    await working.operator.pass();
+    const { message } = (await working.ground.snapshot())?.status?.lastFailure ?? {};
+    expect(message).toMatch(/65532.*`pod.securityProfile` to Platform/);
+    expect(message).not.toContain('not usable');
+  });
+});
+
+describe.each([
+  'container has runAsNonRoot and image will run as root (pod: "etcd-a_shop(1)", container: etcd)',
+  'container has runAsNonRoot and image has non-numeric user (nonroot), cannot verify user is non-root',
+])('nobody sets a user: %s', (message) => {
+  const waiting = { reason: 'CreateContainerConfigError', message };
+
+  test('the rollout stops at the first member, and the status names the field', async () => {
+    const ground = new Ground();
+    await settled(ground, { size: 3 });
+    const operator = new Operator(ground, async (write, go) => {
+      const target = (await ground.cluster()).status?.step?.target;
+      if (write === 'create Pod' && target !== undefined) ground.kubelet.break(target, waiting);
+      return go();
+    });
+    await edit(ground, { pod: platform });
+    const plan = async () => (await ground.cluster()).status?.plan;
+    await untilTrue(ground, operator, async () => (await plan())?.reason === 'RolloutStalled');
+    expect((await plan())?.message).toMatch(/pod\.securityProfile.*runAsUser/);
+    const users = (await all(ground, pods)).flatMap(({ spec }) => spec?.securityContext?.runAsUser ?? []);
+    expect(users).toEqual([65532, 65532]);
+  });
+
+  test('the wait of a restore names the field', async () => {
+    const pod = reported(await podFor('restore', { pod: platform }), 'Pending', { fetch: { waiting } });
+    expect(waitOf(pod, ['fetch', 'finish'])?.words).toContain('pod.securityProfile');
+  });
+});

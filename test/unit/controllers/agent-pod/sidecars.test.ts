@@ -1,0 +1,175 @@
+// Meshes and other tools add containers to our Pods. Only our own containers say how far the work is.
+import { describe, expect, test } from '@jest/globals';
+import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import { imagePodFacts } from '../../../../src/controllers/cluster/observed/image-pod.ts';
+import { restorePodFacts } from '../../../../src/controllers/cluster/observed/restore/restore.ts';
+import { pods } from '../../../../src/kube/objects.ts';
+import {
+  answers,
+  before,
+  exits,
+  onlyAgent,
+  operatorWith,
+  podFor,
+  reported,
+  runs,
+  startTime,
+  waits,
+  withAdded,
+  type Added,
+  type PodKind,
+  type State,
+} from '../../../support/builders/agent-pods.ts';
+import { at, refusal, stored } from '../../../support/loop/snapshots.ts';
+
+type States = Readonly<Record<string, State>>;
+
+const places = ['first', 'last'] as const;
+const native: Added = { as: 'native sidecar', at: 'first' };
+const classic: Added = { as: 'classic sidecar', at: 'first' };
+const init = (place: Added['at']): Added => ({ as: 'init container', at: place });
+
+/** What is added, its state when our work is done, and the phase of the Pod then. */
+const ends = places.flatMap((place): [Added, State, string][] => [
+  [{ ...native, at: place }, runs, 'Running'],
+  [{ ...native, at: place }, exits(2), 'Succeeded'],
+  [{ ...native, at: place }, exits(137), 'Failed'],
+  [{ ...classic, at: place }, runs, 'Running'],
+  [{ ...classic, at: place }, exits(1), 'Failed'],
+  [{ ...classic, at: place }, waits('ImagePullBackOff'), 'Pending'],
+  [init(place), exits(0), 'Succeeded'],
+]);
+
+const done = { fetch: exits(0), restore: exits(0) };
+
+describe('for an EtcdSnapshot', () => {
+  /** The status after a pass that sees the agent like this, and the Pods that are left. */
+  async function seen(kind: keyof typeof before, added: Added, phase: string, states: States, laterMs = 0) {
+    const working = await operatorWith();
+    const { ground, operator } = working;
+    await before[kind](working);
+    await operator.pass();
+    const { metadata: { name = '', labels = {}, annotations = {} } = {}, ...made } = await onlyAgent(working);
+    const pod = withAdded({ ...made, metadata: { ...at, name, labels, annotations } }, added);
+    const report = { metadata: {}, status: reported(pod, phase, states).status };
+    ground.others.remove(pods, { ...at, name });
+    await ground.others.create(pods, pod);
+    await ground.others.patch(pods, { ...at, name }, report, 'status');
+    ground.others.writeLog({ ...at, name }, 'agent', '{"progressPercent":37}\n');
+    ground.now += laterMs;
+    await operator.pass();
+    return { status: (await ground.snapshot())?.status, left: (await ground.agents()).length };
+  }
+
+  describe.each<[keyof typeof before, Answer, string | undefined]>([
+    ['snapshot', stored, 'Succeeded'],
+    ['verification', { ok: true }, 'Succeeded'],
+    ['deletion', { ok: true }, undefined],
+  ])('a %s ends, and its Pod is deleted', (kind, answer, result) => {
+    test.each(ends)('with %j in the state %j', async (added, proxy, phase) => {
+      const { status, left } = await seen(kind, added, phase, { ...done, agent: answers(answer), proxy });
+      expect([status?.result, status?.lastFailure, left]).toEqual([result, undefined, 0]);
+    });
+  });
+
+  test.each(ends)('a refusal is heard with %j in the state %j', async (added, proxy, phase) => {
+    const { status, left } = await seen('snapshot', added, phase, { agent: answers(refusal('StoreRefused')), proxy });
+    expect([status?.lastFailure?.reason, left]).toEqual(['StoreRefused', 0]);
+  });
+
+  test('the progress does not depend on the phase', async () => {
+    const { status } = await seen('snapshot', classic, 'Pending', { agent: runs, proxy: waits('ImagePullBackOff') });
+    expect(status?.progressPercent).toBe(37);
+  });
+
+  test.each<[string, keyof typeof before, Added, string, States, string, string]>([
+    ['never ends', 'snapshot', init('first'), 'Pending', { proxy: runs }, 'AgentNotStarted', 'proxy'],
+    [
+      'never ends, after ours',
+      'verification',
+      init('last'),
+      'Pending',
+      { ...done, proxy: runs },
+      'AgentNotStarted',
+      'proxy',
+    ],
+    ['fails', 'snapshot', init('first'), 'Failed', { proxy: exits(3) }, 'SnapshotInterrupted', 'proxy'],
+    ['has no image', 'snapshot', native, 'Pending', { proxy: waits('ErrImagePull') }, 'AgentNotStarted', 'proxy'],
+    ['is fine, and ours hangs', 'snapshot', init('first'), 'Pending', { proxy: exits(0) }, 'AgentNotStarted', 'image'],
+  ])('the attempt fails if an init container %s', async (_, kind, added, phase, states, reason, cause) => {
+    const { status } = await seen(kind, added, phase, states, 300_000);
+    expect(status?.lastFailure).toMatchObject({ reason, message: expect.stringContaining(cause) });
+  });
+
+  test('an init container after a long download has its own time', async () => {
+    const states = { ...done, restore: exits(0, '2026-01-01T00:20:00Z'), proxy: runs };
+    const { status, left } = await seen('verification', init('last'), 'Pending', states, 1_201_000);
+    expect([status?.lastFailure, left]).toEqual([undefined, 1]);
+  });
+
+  test('a download that cannot connect names the sidecar that starts after it', async () => {
+    const { status } = await seen('verification', classic, 'Failed', { fetch: answers(refusal('StoreUnreachable')) });
+    expect(status?.lastFailure?.message).toContain('sidecar proxy');
+  });
+});
+
+const live = async (kind: PodKind, added: Added, phase: string, states: States) =>
+  reported(withAdded(await podFor(kind), added), phase, states);
+
+describe('a restore', () => {
+  const facts = async (...pod: Parameters<typeof live>) => restorePodFacts(await live(...pod));
+
+  test.each(ends)('is done with %j in the state %j', async (added, proxy, phase) => {
+    const finish = answers({ ok: true, isRestored: true });
+    expect((await facts('restore', added, phase, { ...done, finish, proxy })).state).toBe('done');
+  });
+
+  test.each<[PodKind, States]>([
+    ['restore', { ...done, finish: exits(137) }],
+    ['restore', { ...done, finish: answers(refusal('VolumeTooSmall')) }],
+    ['reading of a log', { read: exits(137) }],
+  ])('%s has failed with %j, though a sidecar goes on', async (kind, states) => {
+    const failed = { state: 'failed', endedAt: Date.parse(startTime) };
+    expect(await facts(kind, classic, 'Running', { ...states, proxy: runs })).toMatchObject(failed);
+  });
+
+  test('has not failed because the etcd on the copy starts again', async () => {
+    const states = { proxy: runs, copy: exits(0), etcd: exits(1), save: runs };
+    expect((await facts('recovery', native, 'Pending', states)).state).toBe('working');
+  });
+
+  test.each<[Added, string, States]>([
+    [init('first'), 'Failed', { proxy: exits(3) }],
+    [native, 'Pending', { proxy: waits('CrashLoopBackOff') }],
+    [classic, 'Failed', { fetch: answers(refusal('StoreUnreachable')) }],
+  ])('names %j as the cause', async (added, phase, states) => {
+    expect((await facts('restore', added, phase, states)).message).toContain('proxy');
+  });
+
+  test.each<[Added, States]>([
+    [native, { proxy: exits(2), fetch: answers(refusal('StoreUnreachable', 'No.')) }],
+    [classic, { fetch: answers(refusal('StoreRefused', 'No.')) }],
+  ])('does not blame %j for %j', async (added, states) => {
+    expect((await facts('restore', added, 'Failed', states)).message).toBe('No.');
+  });
+});
+
+describe('an image check', () => {
+  const facts = async (added: Added, phase: string, states: States) =>
+    imagePodFacts(await live('image check', added, phase, states), undefined, {});
+
+  test.each<[Added, string, States, true | undefined]>([
+    [classic, 'Running', { etcd: exits(0), proxy: runs }, true],
+    [classic, 'Running', { etcd: runs, proxy: runs }, undefined],
+    [classic, 'Failed', { etcd: exits(0), proxy: exits(137) }, undefined],
+    [native, 'Running', { etcd: exits(0), proxy: runs }, undefined],
+  ])('with %j, %s and %j must be stopped: %j', async (added, phase, states, lingers) => {
+    const found = await facts(added, phase, states);
+    expect([found.lingers, found.failed]).toEqual([lingers, undefined]);
+  });
+
+  test('has failed with the init container of another tool, and says if that cannot start', async () => {
+    expect((await facts(init('first'), 'Failed', { proxy: exits(3) })).failed).toContain('proxy');
+    expect((await facts(native, 'Pending', { proxy: waits('ErrImagePull') })).images[0]?.trouble).toContain('proxy');
+  });
+});

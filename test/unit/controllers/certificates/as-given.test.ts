@@ -1,0 +1,179 @@
+// Secrets as people and issuers write them, from the Secret to the status.
+import { beforeEach, expect, test } from '@jest/globals';
+import { requests } from '../../../../src/controllers/certificates/cert-manager.ts';
+import { glances } from '../../../../src/controllers/certificates/glances.ts';
+import { reconcileCertificates } from '../../../../src/controllers/certificates/reconcile.ts';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { configMaps, pods, secrets } from '../../../../src/kube/objects.ts';
+import { certificateFacts } from '../../../../src/pki/certificate.ts';
+import { decode, encode } from '../../../../src/pki/secret-data.ts';
+import { der, extension, isCA, named, type Made } from '../../../support/builders/any-certificate.ts';
+import { Certificates, tlsSpec, withCertificates } from '../../../support/loop/certificates.ts';
+import { authority, between, root, server, service } from '../../../support/builders/company.ts';
+import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { putSecret } from '../../../support/loop/users.ts';
+import { exampleSpec } from '../cluster/desired/example.ts';
+
+let ground: Ground;
+let certificates: Certificates;
+
+beforeEach(() => {
+  ground = new Ground();
+  ground.now = Date.now();
+  certificates = new Certificates(ground);
+  certificates.connects = async () => {
+    const { items } = await ground.others.list(secrets, at);
+    const trial = items.find(({ metadata }) => metadata?.name?.endsWith('-trial-tls'));
+    return { kind: 'Answered', shows: certificateFacts(decode(trial?.data, 'tls.crt'))?.digest ?? '' };
+  };
+});
+
+const create = (client: Parameters<typeof tlsSpec>[2]) =>
+  ground.others.create(etcdClusters, {
+    metadata: { ...at },
+    spec: exampleSpec({ size: 1, tls: tlsSpec('Require', 'Disabled', client) }),
+  });
+const byPerson = { issuer: { type: 'Secret', secretName: 'theirs' } } as const;
+const byCertManager = {
+  issuer: { type: 'CertManager', issuerRef: { name: 'company', kind: 'Issuer', group: 'cert-manager.io' } },
+} as const;
+
+const give = ({ pem, key }: Made, more: Record<string, string> = {}, name = 'theirs') =>
+  putSecret(ground, name, encode({ 'tls.crt': pem + between.pem, 'tls.key': key, 'ca.crt': root.pem, ...more }));
+const shown = async () =>
+  decode((await ground.others.get(secrets, { ...at, name: 'shop-server-tls' })).data, 'tls.crt');
+
+async function passes(): Promise<void> {
+  const both = withCertificates(new Operator(ground), certificates);
+  for (let n = 0; n < 25; n += 1) {
+    await both.pass();
+    await ground.moves();
+  }
+  expect(certificates.errors).toEqual([]);
+}
+
+async function status() {
+  const { conditions = [], plan } = { ...(await ground.others.get(etcdClusters, at)).status };
+  return { stalled: conditions.find(({ type }) => type === 'Stalled')?.status, message: plan?.message };
+}
+
+const stalledBy = (words: string) => ({ stalled: 'True', message: expect.stringContaining(words) });
+
+test('members get what was parsed of a renewal, without a wait', async () => {
+  await give(server());
+  await create(byPerson);
+  await passes();
+  const next = server();
+  await give(next, { 'tls.crt': `\uFEFF${next.pem.trim()}${between.pem}` });
+  await passes();
+  expect(await shown()).toBe(next.pem + between.pem);
+});
+
+test('a byte order mark that the operator 0.1.0 has copied is removed', async () => {
+  const leaf = server();
+  await give(leaf);
+  await create(byPerson);
+  await passes();
+  await putSecret(ground, 'shop-server-tls', encode({ 'tls.crt': `\uFEFF${leaf.pem}${between.pem}` }));
+  await passes();
+  expect(await shown()).toBe(leaf.pem + between.pem);
+});
+
+test('a certificate of a new CA does not wait if the CA of the old one has ended', async () => {
+  const of = (issuer: Made) => {
+    const leaf = server({ issuer });
+    return give(leaf, { 'tls.crt': leaf.pem, 'ca.crt': issuer.pem });
+  };
+  await of(authority('ending', { days: [-1, 1] }));
+  await create(byPerson);
+  await passes();
+  const old = await shown();
+  ground.now += 2 * 86_400_000;
+  await of(between);
+  await passes();
+  expect(await shown()).not.toBe(old);
+});
+
+test('a renewal keeps the name of status.endpoint until the old certificate is about to end', async () => {
+  await give(server({ extensions: [named(service, `${service}.cluster.local`)], days: [-1, 10] }));
+  await create(byPerson);
+  await passes();
+  const next = server();
+  await give(next);
+  await passes();
+  expect(await status()).toEqual(stalledBy(`${service}.cluster.local`));
+  ground.now += 9.5 * 86_400_000;
+  await passes();
+  expect(await shown()).toContain(next.pem);
+});
+
+test('a person must act if cert-manager writes what members cannot use', async () => {
+  await create(byCertManager);
+  await passes();
+  expect(await status()).toMatchObject({ stalled: 'False' });
+  const leaf = server();
+  await give(leaf, { 'tls.crt': leaf.pem, 'ca.crt': '' }, 'shop-server-issued');
+  await passes();
+  expect(await status()).toEqual(stalledBy('ca.crt has no CA'));
+});
+
+test('a person must act if cert-manager writes nothing for minutes', async () => {
+  await create(byCertManager);
+  await passes();
+  const { metadata } = await ground.others.get(requests, { ...at, name: 'shop-server-issued' });
+  ground.now = Date.parse(metadata?.creationTimestamp ?? '') + 6 * 60_000;
+  await passes();
+  expect(await status()).toEqual(stalledBy('tls.client.issuer.issuerRef'));
+});
+
+const large = (kibibytes: number) =>
+  Array.from({ length: kibibytes / 10 }, (_, n) =>
+    authority(String(n), { extensions: [isCA(), extension('1.2.3', der(0x04, Buffer.alloc(7250)))] }),
+  )
+    .map(({ pem }) => pem)
+    .join('');
+const podUIDs = async () => (await ground.others.list(pods, at)).items.map(({ metadata }) => metadata?.uid);
+const trust = { ...at, name: 'shop-trust' };
+const trusted = async () => (await ground.others.get(configMaps, trust)).data?.['client-ca.crt'] ?? '';
+
+test('CAs that fit into no Pod are a problem, and restart no member', async () => {
+  await putSecret(ground, 'company', encode({ 'ca.crt': large(220) }));
+  await create({ trustedCAs: [{ name: 'company', key: 'ca.crt' }] });
+  await passes();
+  const before = [await podUIDs(), await trusted()] as const;
+  expect(before[0]).toHaveLength(1);
+  await putSecret(ground, 'company', encode({ 'ca.crt': large(300) }));
+  await passes();
+  expect(await status()).toEqual(stalledBy('tls.client.trustedCAs'));
+  // As the operator 0.1.0 has left it.
+  await ground.others.patch(configMaps, trust, { metadata: {}, data: { 'client-ca.crt': before[1] + large(80) } });
+  await passes();
+  expect([await podUIDs(), await trusted()]).toEqual(before);
+});
+
+test('between two passes, the operator reads only the Secret of the spec: every 10 s while it is wrong', async () => {
+  await give(server(), { 'tls.key': '' });
+  await create(byPerson);
+  await passes();
+  const waits: number[] = [];
+  let whole = 0;
+  const later = (_: string, ms: number) => void waits.push(ms);
+  const ports = { kube: ground.kube, mayWrite: () => undefined, later, onNews: () => undefined };
+  const { glanceOrPass, forget } = glances({
+    ...certificates.sources,
+    later,
+    pass(key) {
+      whole += 1;
+      return reconcileCertificates({ ...ports, sources: certificates.sources }, key);
+    },
+  });
+  const key = `${at.namespace}/${at.name}`;
+  for (let n = 0; n < 3; n += 1) await glanceOrPass(key);
+  expect([whole, new Set(waits)]).toEqual([1, new Set([10_000])]);
+  forget(key);
+  await glanceOrPass(key);
+  expect(whole).toBe(2);
+  await give(server());
+  for (let n = 0; n < 9; n += 1) await glanceOrPass(key);
+  expect([await shown(), waits.at(-1)]).toEqual([expect.stringContaining('BEGIN'), 30_000]);
+});

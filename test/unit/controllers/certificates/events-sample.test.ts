@@ -1,0 +1,53 @@
+// The samples control-plane and events share their certificates, because a kube-apiserver has one set of files for both.
+import { readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { parse } from 'yaml';
+import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { configMaps, secrets } from '../../../../src/kube/objects.ts';
+import { certificateFacts, certificatesIn } from '../../../../src/pki/certificate.ts';
+import { decode } from '../../../../src/pki/secret-data.ts';
+import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
+import { at, Ground } from '../../../support/loop/loop.ts';
+import { exampleSpec } from '../cluster/desired/example.ts';
+
+const day = 24 * 3_600_000;
+const { namespace } = at;
+const names = ['control-plane', 'events'];
+
+/** Its certificates, with the defaults of the API server. */
+function sample(name: string): EtcdCluster {
+  const text = readFileSync(`manifests/samples/${name}.yaml`, 'utf8').replaceAll('.default.', `.${namespace}.`);
+  const { client } = parse(text).spec.tls;
+  const trustedCAs = (client.trustedCAs ?? []).map((each: object) => ({ key: 'ca.crt', ...each }));
+  const tls = tlsSpec('Require', 'Disabled', { ...client, trustedCAs });
+  return { metadata: { namespace, name }, spec: exampleSpec({ size: 3, tls }) };
+}
+
+const subjectsIn = (bundle = '') => certificatesIn(bundle).map(({ subject }) => subject);
+
+test('a client of control-plane and the members of events accept each other throughout a replacement of the CA', async () => {
+  const ground = new Ground();
+  const certificates = new Certificates(ground);
+  for (const name of names) await ground.others.create(etcdClusters, sample(name));
+  const read = async (name: string, key: string) =>
+    decode((await ground.others.get(secrets, { namespace, name })).data, key);
+  const issuers = new Set<string | undefined>();
+  let trusted: readonly string[] = [];
+  for (const days of [0, 8 * 365 - 5, ...Array.from({ length: 50 }, () => 5)]) {
+    ground.now += days * day;
+    for (const name of names) {
+      do await certificates.pass({ namespace, name });
+      while (certificates.nextMs === 0);
+    }
+    const shown = certificateFacts(await read('events-server-tls', 'tls.crt'));
+    trusted = subjectsIn(await read('control-plane-client-tls', 'ca.crt'));
+    expect(trusted).toContain(shown?.issuer);
+    expect(shown?.endsAt).toBeGreaterThan(ground.now);
+    const client = certificateFacts(await read('control-plane-client-tls', 'tls.crt'));
+    const { data } = await ground.others.get(configMaps, { namespace, name: 'events-trust' });
+    expect(subjectsIn(data?.['client-ca.crt'])).toContain(client?.issuer);
+    issuers.add(shown?.issuer);
+  }
+  expect([issuers.size, trusted.length]).toEqual([2, 1]);
+});

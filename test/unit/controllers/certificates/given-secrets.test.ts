@@ -1,0 +1,50 @@
+// What the operator makes of the Secrets that `tls.client` names.
+import { expect, test } from '@jest/globals';
+import { readGiven } from '../../../../src/controllers/certificates/given.ts';
+import { issueAuthority, issueRevocationList } from '../../../../src/pki/issue.ts';
+import { encode } from '../../../../src/pki/secret-data.ts';
+import { tlsSpec } from '../../../support/loop/certificates.ts';
+import { between, root } from '../../../support/builders/company.ts';
+import { at, Ground } from '../../../support/loop/loop.ts';
+import { pemOfList, serialsIn } from '../../../support/builders/revocation-lists.ts';
+import { putSecret } from '../../../support/loop/users.ts';
+import { exampleSpec } from '../cluster/desired/example.ts';
+
+type Client = Parameters<typeof tlsSpec>[2];
+const theirs = { name: 'theirs', key: 'file' };
+
+async function given(client: Client, file = '') {
+  const ground = new Ground();
+  await putSecret(ground, theirs.name, encode({ file }));
+  const cluster = { metadata: { ...at }, spec: exampleSpec({ tls: tlsSpec('Require', 'Disabled', client) }) };
+  const nothing = { shown: {}, published: '', own: '', pods: [], request: undefined };
+  return readGiven(ground.others, { cluster, now: 0, domain: 'cluster.local', ...nothing });
+}
+
+test.each(['', 'other/theirs', 'Theirs', '..'])(
+  'the name "%s" is not asked for, and leads to its field',
+  async (name) => {
+    const { problems, read } = await given({
+      issuer: { type: 'Secret', secretName: name },
+      trustedCAs: [{ ...theirs, name }],
+      revocationListSecret: { ...theirs, name },
+    });
+    const fields = ['issuer.secretName', 'trustedCAs', 'revocationListSecret'];
+    expect(problems).toEqual(fields.map((field) => expect.stringContaining(`tls.client.${field}`)));
+    expect(read).toEqual({});
+  },
+);
+
+test('no trusted CA is skipped for its label', async () => {
+  const file = root.pem + between.pem.replaceAll('CERTIFICATE', 'TRUSTED CERTIFICATE');
+  const { problems, trustedCAs } = await given({ trustedCAs: [theirs] }, file);
+  expect(problems).toEqual([expect.stringMatching(/trustedCAs.*TRUSTED CERTIFICATE.*openssl x509/)]);
+  expect(trustedCAs).toBeUndefined();
+});
+
+test('each revocation list of a file counts', async () => {
+  const authority = await issueAuthority('CA', { startsAt: 0, endsAt: 1_000_000 });
+  const lists = await Promise.all([[], ['11'], ['22']].map((serials) => issueRevocationList(authority, 0, serials)));
+  const { revocationList = '' } = await given({ revocationListSecret: theirs }, lists.map(pemOfList).join(''));
+  expect(serialsIn(Buffer.from(revocationList, 'base64'))).toEqual(['11', '22']);
+});

@@ -1,0 +1,334 @@
+// Certificates of others: of a person, of cert-manager, and the CAs and lists that the spec names.
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { X509Certificate } from 'node:crypto';
+import { requests } from '../../../../src/controllers/certificates/cert-manager.ts';
+import { certificatesIn as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { configMaps, secrets, type Secret } from '../../../../src/kube/objects.ts';
+import { certificateFacts, certificatesIn, type KeyPair } from '../../../../src/pki/certificate.ts';
+import { issueAuthority, issueLeaf } from '../../../../src/pki/issue.ts';
+import { decode, encode } from '../../../../src/pki/secret-data.ts';
+import * as x509 from '../../../../src/pki/x509.ts';
+import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
+import { edit } from '../../../support/loop/lifecycle.ts';
+import { at, Ground } from '../../../support/loop/loop.ts';
+import { listOf, pemOfList, withoutVersion } from '../../../support/builders/revocation-lists.ts';
+import { damaged, specialCertificate } from '../../../support/builders/special-certificate.ts';
+import { putSecret } from '../../../support/loop/users.ts';
+import { exampleSpec } from '../cluster/desired/example.ts';
+
+const hour = 3_600_000;
+const start = Date.parse('2026-01-01T00:00:00Z');
+const lifetime = { startsAt: start - hour, endsAt: start + 5000 * hour };
+const service = 'shop-client.prod.svc';
+const [first, second] = await Promise.all(['first', 'second'].map((name) => issueAuthority(name, lifetime)));
+
+const byPerson = tlsSpec('Require', 'Disabled', { issuer: { type: 'Secret', secretName: 'theirs' } });
+
+let ground: Ground;
+let certificates: Certificates;
+
+beforeEach(() => {
+  ground = new Ground();
+  certificates = new Certificates(ground);
+});
+
+const create = (tls: ReturnType<typeof tlsSpec>) =>
+  ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls }) });
+
+async function untilIdle(): Promise<void> {
+  for (let n = 0; n < 20; n += 1) {
+    await certificates.pass();
+    if (certificates.nextMs !== 0) return;
+  }
+  throw new Error(`still busy: ${certificates.writes.slice(-4).join()}`);
+}
+
+interface Given {
+  readonly names?: readonly string[];
+  /** What ca.crt has. */
+  readonly trusted?: string;
+  readonly startsAt?: number;
+  readonly endsAt?: number;
+}
+
+/** A person or cert-manager writes a certificate of this CA. */
+async function give(
+  authority: KeyPair | undefined,
+  name = 'theirs',
+  { names = [service], trusted = authority?.certificate ?? '', ...times }: Given = {},
+): Promise<string> {
+  if (authority === undefined) throw new Error('no CA');
+  const leaf = await issueLeaf(authority, { commonName: 'server', names, ...lifetime, ...times });
+  await put(name, encode({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': trusted }));
+  return certificateFacts(leaf.certificate)?.digest ?? '';
+}
+
+const put = (name: string, data: Record<string, string>) => putSecret(ground, name, data);
+const find = (name: string): Promise<Secret> => ground.others.get(secrets, { ...at, name: `shop-${name}` });
+const shown = async () => certificateFacts(decode((await find('server-tls')).data, 'tls.crt'))?.digest;
+const authoritiesOf = async (name: string) =>
+  certificatesIn(decode((await find(name)).data, 'ca.crt')).map(({ subject }) => subject);
+const trusted = async () =>
+  certificatesIn((await ground.others.get(configMaps, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '');
+const problems = async () => certificatesInCluster(at.name, (await ground.others.list(configMaps, at)).items)?.problems;
+const said = () => certificates.events.filter(({ type }) => type === 'Warning').map(({ message }) => message);
+
+describe('a certificate in a Secret', () => {
+  test('gets to the members, and its CA to the clients', async () => {
+    const digest = await give(first);
+    await create(byPerson);
+    await untilIdle();
+    expect(await shown()).toBe(digest);
+    expect(await authoritiesOf('client-tls')).toContain('CN=first');
+    expect(await authoritiesOf('operator-tls')).toContain('CN=first');
+  });
+
+  test('never lets the clients of its CA in', async () => {
+    await give(first);
+    await create(byPerson);
+    await untilIdle();
+    expect((await trusted()).map(({ subject }) => subject)).not.toContain('CN=first');
+  });
+
+  test('of another CA comes after that CA, and the former CA stays until all members changed', async () => {
+    const old = await give(first);
+    await create(byPerson);
+    await untilIdle();
+    const next = await give(second);
+    await untilIdle();
+    expect(await shown()).toBe(old);
+    expect(await authoritiesOf('client-tls')).toEqual(expect.arrayContaining(['CN=first', 'CN=second']));
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    expect(await shown()).toBe(next);
+    expect(await authoritiesOf('client-tls')).toEqual(expect.arrayContaining(['CN=first', 'CN=second']));
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    expect(await authoritiesOf('client-tls')).not.toContain('CN=first');
+  });
+
+  test('gets to the members again with other CAs between it and the root', async () => {
+    await give(first);
+    await create(byPerson);
+    await untilIdle();
+    const { data = {} } = await ground.others.get(secrets, { ...at, name: 'theirs' });
+    const chain = `${decode(data, 'tls.crt')}${second?.certificate ?? ''}`;
+    await put('theirs', { ...data, ...encode({ 'tls.crt': chain }) });
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    expect(decode((await find('server-tls')).data, 'tls.crt')).toBe(chain);
+    await put('theirs', { ...data, ...encode({ 'tls.crt': `${chain}${damaged}` }) });
+    await untilIdle();
+    expect(await problems()).toEqual([expect.stringContaining('tls.crt')]);
+    expect(await problems()).toMatchSnapshot();
+  });
+
+  test('replaces one that has ended at once', async () => {
+    await give(first, 'theirs', { endsAt: start + hour });
+    await create(byPerson);
+    await untilIdle();
+    ground.now += 2 * hour;
+    await untilIdle();
+    expect(await problems()).toMatchSnapshot();
+    const next = await give(second);
+    await untilIdle();
+    expect(await shown()).toBe(next);
+  });
+
+  test('that is missing or wrong is an Event, and no member starts without one', async () => {
+    await create(byPerson);
+    await untilIdle();
+    await give(first, 'theirs', { names: ['other.example.com'] });
+    await untilIdle();
+    expect(said()).toMatchSnapshot();
+    expect(await trusted()).toEqual([]);
+  });
+
+  test('that is wrong is in the ConfigMap for the status, until somebody corrects it', async () => {
+    await create(byPerson);
+    await untilIdle();
+    expect(await problems()).toMatchSnapshot();
+    expect(certificates.nextMs).toBeLessThan(15_000);
+    await give(first);
+    await untilIdle();
+    expect(await problems()).toBeUndefined();
+    expect(certificates.nextMs).toBeGreaterThan(60_000);
+  });
+
+  test.each<[string, Given]>([
+    ['with the CA of others', { trusted: second?.certificate ?? '' }],
+    ['with a damaged CA', { trusted: `${first?.certificate ?? ''}${damaged}` }],
+    ['that starts later', { startsAt: start + hour }],
+    ['that has ended', { endsAt: start }],
+  ])('%s never replaces the one of the members', async (_, wrong) => {
+    const digest = await give(first);
+    await create(byPerson);
+    await untilIdle();
+    await give(first, 'theirs', wrong);
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    expect(await shown()).toBe(digest);
+    expect(await problems()).toMatchSnapshot();
+  });
+
+  test('that is only for clients never gets to the members', async () => {
+    if (first === undefined) throw new Error('no CA');
+    const pair = await specialCertificate(first, lifetime, [
+      new x509.SubjectAlternativeNameExtension([{ type: 'dns', value: service }]),
+      new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.clientAuth]),
+    ]);
+    await put('theirs', encode({ 'tls.crt': pair.certificate, 'tls.key': pair.key, 'ca.crt': first.certificate }));
+    await create(byPerson);
+    await untilIdle();
+    expect(await trusted()).toEqual([]);
+    expect(await problems()).toMatchSnapshot();
+  });
+
+  test('that is lost is still checked with its whole ca.crt', async () => {
+    await give(first, 'theirs', { trusted: `${first?.certificate ?? ''}${second?.certificate ?? ''}` });
+    await create(byPerson);
+    await untilIdle();
+    ground.others.remove(secrets, { ...at, name: 'theirs' });
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    expect(await authoritiesOf('client-tls')).toEqual(expect.arrayContaining(['CN=first', 'CN=second']));
+  });
+
+  test('that ends soon never replaces one that ends later', async () => {
+    const digest = await give(first);
+    await create(byPerson);
+    await untilIdle();
+    await give(first, 'theirs', { endsAt: start + hour / 4 });
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    expect(await shown()).toBe(digest);
+    expect(await problems()).toMatchSnapshot();
+  });
+
+  test('that is valid for three days is no problem until its last hours', async () => {
+    await give(first, 'theirs', { startsAt: start, endsAt: start + 72 * hour });
+    await create(byPerson);
+    await untilIdle();
+    expect(await problems()).toBeUndefined();
+    ground.now += 66 * hour;
+    await untilIdle();
+    expect(await problems()).toHaveLength(1);
+  });
+
+  test('that its issuer does not renew is an Event', async () => {
+    await give(first);
+    await create(byPerson);
+    ground.now = lifetime.endsAt - 24 * hour;
+    await untilIdle();
+    expect(said()).toMatchSnapshot();
+  });
+});
+
+test('cert-manager gets days as hours, because it knows no days', async () => {
+  const issuerRef = { name: 'company', kind: 'ClusterIssuer', group: 'cert-manager.io' };
+  const tls = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager', issuerRef } });
+  await create({ ...tls, duration: '30d', renewBefore: '1w' });
+  await untilIdle();
+  const { spec } = await ground.others.get(requests, { ...at, name: 'shop-server-issued' });
+  expect(spec).toMatchObject({ duration: '720h', renewBefore: '168h' });
+});
+
+test('cert-manager is asked for a certificate, and again after an edit', async () => {
+  const issuerRef = { name: 'company', kind: 'ClusterIssuer', group: 'cert-manager.io' };
+  const tls = tlsSpec('Require', 'Disabled', { issuer: { type: 'CertManager', issuerRef } });
+  await create(tls);
+  await untilIdle();
+  const request = () => ground.others.get(requests, { ...at, name: 'shop-server-issued' });
+  expect((await request()).spec).toMatchObject({ secretName: 'shop-server-issued', issuerRef, duration: '2160h' });
+  await edit(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['etcd.example.com'] } } });
+  await untilIdle();
+  expect((await request()).spec?.['dnsNames']).toContain('etcd.example.com');
+  const digest = await give(first, 'shop-server-issued');
+  await untilIdle();
+  expect(await shown()).toBe(digest);
+});
+
+test('members with TLS between each other do not restart for a client certificate that is missing', async () => {
+  await create(tlsSpec('Disabled', 'Require'));
+  await untilIdle();
+  const toClients = { ...byPerson, peer: { mode: 'Require' as const } };
+  await edit(ground, { tls: toClients });
+  await untilIdle();
+  const published = async () => (await ground.others.get(configMaps, { ...at, name: 'shop-trust' })).data;
+  expect(await published()).toEqual({ 'peer-ca.crt': expect.stringContaining('BEGIN'), 'client-ca.crt': '' });
+  expect(await problems()).toEqual([expect.stringContaining('theirs')]);
+  await give(first);
+  await untilIdle();
+  expect((await published())?.['client-ca.crt']).toContain('BEGIN');
+});
+
+describe('more CAs for clients', () => {
+  const tls = tlsSpec('Require', 'Disabled', { trustedCAs: [{ name: 'company', key: 'ca.crt' }] });
+
+  test('are trusted by the members', async () => {
+    await put('company', encode({ 'ca.crt': first?.certificate ?? '' }));
+    await create(tls);
+    await untilIdle();
+    expect((await trusted()).map(({ subject }) => subject)).toContain('CN=first');
+  });
+
+  test('are published without a key that is in the same file', async () => {
+    await put('company', encode({ 'ca.crt': `${first?.key ?? ''}${first?.certificate ?? ''}` }));
+    await create(tls);
+    await untilIdle();
+    expect((await trusted()).map(({ subject }) => subject)).toContain('CN=first');
+    const { items } = await ground.others.list(configMaps, at);
+    expect(JSON.stringify(items)).not.toContain('PRIVATE KEY');
+  });
+
+  test('stay trusted while their Secret is missing', async () => {
+    await put('company', encode({ 'ca.crt': first?.certificate ?? '' }));
+    await create(tls);
+    await untilIdle();
+    ground.others.remove(secrets, { ...at, name: 'company' });
+    await untilIdle();
+    expect((await trusted()).map(({ subject }) => subject)).toContain('CN=first');
+    expect(said()).toMatchSnapshot();
+  });
+});
+
+describe('a revocation list that etcd cannot read never reaches the members', () => {
+  const tls = tlsSpec('Require', 'Disabled', { revocationListSecret: { name: 'refused', key: 'ca.crl' } });
+
+  const authority = first?.certificate ?? '';
+
+  test.each<[string, (good: Buffer) => Buffer | string]>([
+    ['the certificate of a CA', () => authority],
+    ['the binary certificate of a CA', () => new X509Certificate(authority).raw],
+    ['an empty file', () => ''],
+    ['a list that was cut off', (good) => pemOfList(good.subarray(0, 80))],
+    ['a second list that was cut off', (good) => pemOfList(good) + pemOfList(good).slice(0, 80)],
+    ['a list of version 1', (good) => pemOfList(withoutVersion(good))],
+  ])('%s', async (_, wrong) => {
+    const good = await listOf(first, start);
+    await put('refused', encode({ 'ca.crl': pemOfList(good) }));
+    await create(tls);
+    await untilIdle();
+    await put('refused', { 'ca.crl': Buffer.from(wrong(good)).toString('base64') });
+    await untilIdle();
+    expect((await find('server-tls')).data?.['ca.crl']).toBe(good.toString('base64'));
+    expect(await problems()).toEqual([expect.stringMatching(/refused.*ca\.crl/)]);
+  });
+});
+
+test('members always have a revocation list, and get the one of the spec in its binary form', async () => {
+  await create(tlsSpec('Require', 'Disabled'));
+  await untilIdle();
+  const empty = (await find('server-tls')).data?.['ca.crl'];
+  expect(empty?.length).toBeGreaterThan(100);
+  const list = await listOf(first, start);
+  await put('refused', encode({ 'ca.crl': pemOfList(list) }));
+  await edit(ground, {
+    tls: tlsSpec('Require', 'Disabled', { revocationListSecret: { name: 'refused', key: 'ca.crl' } }),
+  });
+  await untilIdle();
+  expect((await find('server-tls')).data?.['ca.crl']).toBe(list.toString('base64'));
+});

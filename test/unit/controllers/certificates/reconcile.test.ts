@@ -1,0 +1,321 @@
+// The controller of certificates by itself: what it writes, what it says, and what it leaves alone.
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { observeCertificates } from '../../../../src/controllers/certificates/observe.ts';
+import { certificatesIn as certificatesInCluster } from '../../../../src/controllers/cluster/observed/certificates.ts';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { annotations, labels } from '../../../../src/crd/labels.ts';
+import { claims, configMaps, secrets, type Secret } from '../../../../src/kube/objects.ts';
+import { certificateFacts, certificatesIn } from '../../../../src/pki/certificate.ts';
+import { Certificates, tlsSpec } from '../../../support/loop/certificates.ts';
+import { edit } from '../../../support/loop/lifecycle.ts';
+import { at, Ground } from '../../../support/loop/loop.ts';
+import { ask } from '../../../support/loop/operations.ts';
+import { secretsIn } from '../../../support/secrets-in.ts';
+import { exampleSpec } from '../cluster/desired/example.ts';
+
+const day = 24 * 3_600_000;
+const tls = tlsSpec('Require', 'Disabled', { extraNames: ['etcd.example.com', '2001:DB8::1'] });
+
+let ground: Ground;
+let certificates: Certificates;
+
+beforeEach(async () => {
+  ground = new Ground();
+  certificates = new Certificates(ground);
+  await ground.others.create(etcdClusters, { metadata: { ...at }, spec: exampleSpec({ size: 3, tls }) });
+});
+
+async function untilIdle(): Promise<void> {
+  for (let n = 0; n < 20; n += 1) {
+    await certificates.pass();
+    if (certificates.nextMs !== 0) return;
+  }
+  throw new Error(`still busy: ${certificates.writes.slice(-4).join()}`);
+}
+
+const find = (name: string): Promise<Secret> => ground.others.get(secrets, { ...at, name: `shop-${name}` });
+const leafOf = async (name: string) =>
+  certificateFacts(Buffer.from((await find(name)).data?.['tls.crt'] ?? '', 'base64').toString());
+
+test('only what the spec asks for gets certificates', async () => {
+  await untilIdle();
+  const names = (await ground.others.list(secrets, at)).items.map(({ metadata }) => metadata?.name ?? '');
+  expect(names.sort()).toEqual(['shop-client-ca', 'shop-client-tls', 'shop-operator-tls', 'shop-server-tls']);
+  expect((await leafOf('server-tls'))?.names).toEqual(expect.arrayContaining(['2001:db8::1', 'etcd.example.com']));
+});
+
+test('a second look writes nothing', async () => {
+  await untilIdle();
+  const before = certificates.writes.length;
+  await certificates.pass();
+  expect(certificates.writes).toHaveLength(before);
+  expect(certificates.nextMs).toBeGreaterThan(60_000);
+});
+
+describe('a certificate is issued again', () => {
+  test.each<[string, object]>([
+    ['paused', { paused: true }],
+    ['hibernated', { size: 0 }],
+    ['outside of its maintenance windows', { maintenance: { windows: [{ schedule: '0 3 1 1 *', duration: '1h' }] } }],
+    ['invalid', { version: '9.9.9' }],
+  ])('30 days before its end, also while the cluster is %s', async (_, change) => {
+    await untilIdle();
+    const before = await leafOf('server-tls');
+    await edit(ground, change);
+    ground.now += 59 * day;
+    await untilIdle();
+    expect(await leafOf('server-tls')).toEqual(before);
+    ground.now += 2 * day;
+    await untilIdle();
+    expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(before?.endsAt ?? Infinity);
+  });
+
+  test('also while the spec has a name that no certificate can have', async () => {
+    await untilIdle();
+    const before = await leafOf('server-tls');
+    const extraNames = ['etcd.example.com', '10.0.0.5:2379', '1:2:3', '999.1.1.1'];
+    await edit(ground, { tls: { ...tls, client: { ...tls.client, extraNames } } });
+    ground.now += 61 * day;
+    await untilIdle();
+    expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(before?.endsAt ?? Infinity);
+    expect((await leafOf('server-tls'))?.names).toContain('etcd.example.com');
+  });
+
+  test('before the CA ends, also if certificates are valid for two years', async () => {
+    await edit(ground, { tls: { ...tls, duration: '17520h' } });
+    for (let days = 0; days < 11 * 365; days += 30) {
+      await untilIdle();
+      expect((await leafOf('server-tls'))?.endsAt).toBeGreaterThan(ground.now + 20 * day);
+      ground.now += 30 * day;
+    }
+  });
+
+  test('for another name', async () => {
+    await untilIdle();
+    await edit(ground, { tls: { ...tls, client: { ...tls.client, extraNames: ['other.example.com'] } } });
+    await untilIdle();
+    expect((await leafOf('server-tls'))?.names).toContain('other.example.com');
+  });
+
+  test('after somebody has deleted its Secret', async () => {
+    await untilIdle();
+    ground.others.remove(secrets, { ...at, name: 'shop-client-tls' });
+    await untilIdle();
+    expect((await leafOf('client-tls'))?.subject).toBe('CN=client');
+  });
+});
+
+test.each([
+  ['clients', tls, 'server-tls', 'client-ca.crt'],
+  ['peers only', tlsSpec('Disabled', 'Require'), 'peer-tls', 'peer-ca.crt'],
+])('new members learn of another CA before it issues certificates: %s', async (_, wanted, leaf, bundle) => {
+  await edit(ground, { tls: wanted });
+  await untilIdle();
+  await ask(ground, 'now', { type: 'RotateCertificates' });
+  const before = (await leafOf(leaf))?.issuer;
+  for (let n = 0; n < 8; n += 1) {
+    ground.now += 2 * 60_000;
+    await certificates.pass();
+    const { data } = await ground.others.get(configMaps, { ...at, name: 'shop-trust' });
+    const trusted = certificatesIn(data?.[bundle] ?? '').map(({ subject }) => subject);
+    expect(trusted).toContain((await leafOf(leaf))?.issuer);
+  }
+  expect((await leafOf(leaf))?.issuer).not.toBe(before);
+});
+
+describe('after a RotateCertificates', () => {
+  const trusted = async () => {
+    const { data } = await ground.others.get(configMaps, { ...at, name: 'shop-trust' });
+    return certificatesIn(data?.['client-ca.crt'] ?? '').map(({ subject }) => subject);
+  };
+
+  test('members forget the former CA ten minutes after the last of its certificates was replaced', async () => {
+    await untilIdle();
+    const [before = ''] = await trusted();
+    await ask(ground, 'now', { type: 'RotateCertificates' });
+    await untilIdle();
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    ground.now += 9 * 60_000;
+    await untilIdle();
+    expect(await trusted()).toContain(before);
+    ground.now += 2 * 60_000;
+    await untilIdle();
+    expect(await trusted()).toEqual([(await leafOf('server-tls'))?.issuer]);
+  });
+
+  test('an operator that was away first replaces the certificates', async () => {
+    await untilIdle();
+    await ask(ground, 'now', { type: 'RotateCertificates' });
+    const isSwitched = async () => (await find('client-ca')).metadata?.annotations?.[annotations.formerUntil];
+    while ((await isSwitched()) === undefined) {
+      ground.now += 60_000;
+      await certificates.pass();
+    }
+    ground.now += day;
+    while ((await trusted()).length > 1) {
+      expect(await trusted()).toContain((await leafOf('server-tls'))?.issuer);
+      ground.now += 60_000;
+      await certificates.pass();
+    }
+    expect(await trusted()).toEqual([(await leafOf('server-tls'))?.issuer]);
+  });
+});
+
+test('the PVC of a removed member does not keep another CA waiting', async () => {
+  await untilIdle();
+  const before = (await leafOf('server-tls'))?.issuer;
+  const uid = (await ground.cluster()).metadata?.uid ?? '';
+  const mine = { [labels.cluster]: at.name, [labels.clusterUID]: uid };
+  const notes = { [annotations.clientTLS]: 'Require', [annotations.removed]: 'Scaled' };
+  await ground.others.create(claims, { metadata: { ...at, name: 'shop-aaaaa', labels: mine, annotations: notes } });
+  await ask(ground, 'now', { type: 'RotateCertificates' });
+  await untilIdle();
+  ground.now += 11 * 60_000;
+  await untilIdle();
+  expect((await leafOf('server-tls'))?.issuer).not.toBe(before);
+});
+
+test('an old CA is replaced so slowly that every application learns of the next one', async () => {
+  await untilIdle();
+  ground.now += 8.1 * 365 * day;
+  await untilIdle();
+  const before = (await leafOf('server-tls'))?.issuer;
+  const known = certificatesIn(Buffer.from((await find('client-tls')).data?.['ca.crt'] ?? '', 'base64').toString());
+  expect(known).toHaveLength(2);
+  ground.now += 89 * day;
+  await untilIdle();
+  expect((await leafOf('server-tls'))?.issuer).toBe(before);
+  ground.now += 2 * day;
+  await untilIdle();
+  expect((await leafOf('client-tls'))?.issuer).not.toBe(before);
+  ground.now += 76 * day;
+  await untilIdle();
+  expect((await leafOf('server-tls'))?.issuer).not.toBe(before);
+});
+
+describe('somebody changes the Secret of the CA', () => {
+  const trusted = async () => {
+    const { data } = await ground.others.get(configMaps, { ...at, name: 'shop-trust' });
+    return certificatesIn(data?.['client-ca.crt'] ?? '').map(({ subject }) => subject);
+  };
+  const restore = ({ data = {} }: Secret) =>
+    ground.others.patch(secrets, { ...at, name: 'shop-client-ca' }, { data: { 'former.crt': '', ...data } });
+
+  test('a certificate that is deleted together with its CA comes back, also if the operator starts again', async () => {
+    await untilIdle();
+    const before = await trusted();
+    for (const name of ['client-ca', 'client-tls', 'operator-tls'])
+      ground.others.remove(secrets, { ...at, name: `shop-${name}` });
+    certificates = new Certificates(ground);
+    await untilIdle();
+    expect((await leafOf('client-tls'))?.subject).toBe('CN=client');
+    expect(await trusted()).toEqual(expect.arrayContaining(before));
+  });
+
+  test('deleted certificates come back as they were while a member does not trust the next CA', async () => {
+    await untilIdle();
+    const before = await leafOf('server-tls');
+    const uid = (await ground.cluster()).metadata?.uid ?? '';
+    const mine = { [labels.cluster]: at.name, [labels.clusterUID]: uid };
+    const annotated = { labels: mine, annotations: { [annotations.clientTLS]: 'Require' } };
+    await ground.others.create(claims, { metadata: { ...at, name: 'shop-aaaaa', ...annotated } });
+    for (const name of ['client-ca', 'client-tls', 'operator-tls', 'server-tls'])
+      ground.others.remove(secrets, { ...at, name: `shop-${name}` });
+    await untilIdle();
+    expect(await leafOf('server-tls')).toEqual(before);
+  });
+
+  test('the operator looks again when applications have read another CA', async () => {
+    await untilIdle();
+    ground.now += 11 * 60_000;
+    ground.others.remove(secrets, { ...at, name: 'shop-client-ca' });
+    await untilIdle();
+    ground.now += 9 * 60_000;
+    await certificates.pass();
+    expect(certificates.nextMs).toBeLessThanOrEqual(60_000);
+  });
+
+  test('applications that know only the former CA can connect for weeks', async () => {
+    await untilIdle();
+    const before = (await leafOf('server-tls'))?.issuer;
+    ground.others.remove(secrets, { ...at, name: 'shop-client-ca' });
+    await untilIdle();
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    expect((await leafOf('client-tls'))?.issuer).not.toBe(before);
+    ground.now += 70 * day;
+    await untilIdle();
+    expect((await leafOf('server-tls'))?.issuer).toBe(before);
+    ground.now += 6 * day;
+    await untilIdle();
+    expect((await leafOf('server-tls'))?.issuer).not.toBe(before);
+  });
+
+  test('an older Secret comes back while certificates of the next CA are in use: members trust both', async () => {
+    await untilIdle();
+    const backup = await find('client-ca');
+    await ask(ground, 'now', { type: 'RotateCertificates' });
+    await untilIdle();
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    const inUse = (await leafOf('client-tls'))?.issuer;
+    const both = await trusted();
+    expect(both).toHaveLength(2);
+    await restore(backup);
+    await untilIdle();
+    expect((await leafOf('client-tls'))?.issuer).toBe(inUse);
+    expect(await trusted()).toEqual(both);
+  });
+
+  test('what cannot issue certificates is replaced by a new CA', async () => {
+    await untilIdle();
+    const before = (await leafOf('server-tls'))?.issuer;
+    await restore(await find('server-tls'));
+    await untilIdle();
+    ground.now += 11 * 60_000;
+    await untilIdle();
+    const after = (await leafOf('client-tls'))?.issuer;
+    expect(after).toMatch(/^CN=shop client CA /);
+    expect(await trusted()).toEqual(expect.arrayContaining([before, after]));
+  });
+});
+
+test('a Secret of others with our name stays as it is, and the status says so', async () => {
+  const conflict = expect.stringContaining('Secret/shop-client-tls');
+  const theirs = { metadata: { ...at, name: 'shop-client-tls' }, data: { theirs: 'AA==' } };
+  await ground.others.create(secrets, theirs);
+  await untilIdle();
+  expect(await find('client-tls')).toMatchObject(theirs);
+  const { items } = await ground.others.list(configMaps, at);
+  expect(certificatesInCluster(at.name, items)?.problems).toEqual([conflict]);
+  expect(certificates.events).toEqual([
+    {
+      type: 'Warning',
+      reason: 'CertificatesFailed',
+      message: conflict,
+    },
+  ]);
+});
+
+test('a missing permission is an Event', async () => {
+  ground.kube.forbid('create', 'Secret');
+  await certificates.pass();
+  expect(certificates.events).toEqual([expect.objectContaining({ type: 'Warning', reason: 'CertificatesFailed' })]);
+});
+
+test('what a decision can use has no key', async () => {
+  await untilIdle();
+  const look = await observeCertificates(certificates.sources, at);
+  const { items } = await ground.others.list(secrets, at);
+  expect(secretsIn(JSON.stringify(look?.observed), items)).toEqual([]);
+  expect(secretsIn(JSON.stringify(look?.stored), items)).toContain('shop-client-ca/tls.key');
+});
+
+test('no Event has a key', async () => {
+  await untilIdle();
+  expect(JSON.stringify(certificates.events)).not.toMatch(/PRIVATE|BEGIN/);
+  expect(certificates.events.map(({ message }) => message)).toContainEqual(
+    expect.stringMatching(/shop-server-tls.*2026-04-01T00:00:00Z/),
+  );
+});

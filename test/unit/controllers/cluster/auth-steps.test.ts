@@ -1,0 +1,29 @@
+// A password goes from its Secret to etcd, in the version that the plan has seen.
+import { expect, test } from '@jest/globals';
+import { feeders } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { execute } from '../../../../src/controllers/cluster/steps/step.ts';
+import { passwordVersion } from '../../../../src/controllers/cluster/observed/auth/auth.ts';
+import { secrets } from '../../../../src/kube/objects.ts';
+import { guardedKube, Ground } from '../../../support/loop/loop.ts';
+import { observed } from '../../../support/builders/observed.ts';
+import { putPassword } from '../../../support/loop/users.ts';
+
+test('a Secret that has changed since the look ends the step, and the next look decides again', async () => {
+  const ground = new Ground();
+  await putPassword(ground, 'first');
+  const kube = guardedKube(
+    () => ground.kube,
+    (_, go) => go(),
+  );
+  const found = await kube.get(secrets, { namespace: 'prod', name: 'login' });
+  const secret = { name: 'login', key: 'password', version: passwordVersion(found, 'password') };
+  const set: (string | undefined)[] = [];
+  const setPassword = async (_: unknown, __: string, password?: string) => void set.push(password);
+  const etcd = Object.assign(Object.create(ground.etcd), { setPassword });
+  const step = { kind: 'SetPassword', via: 'shop-aaaaa', user: 'app', secret } as const;
+  await execute({ kube, etcd, feeders }, observed(), step);
+  expect(set).toEqual([Buffer.from('first').toString('base64')]);
+  await putPassword(ground, 'second');
+  await expect(execute({ kube, etcd, feeders }, observed(), step)).rejects.toMatchObject({ code: 'Conflict' });
+  expect(set).toHaveLength(1);
+});

@@ -1,0 +1,84 @@
+// The other controllers leave a copy alone until it has taken over.
+import { expect, test } from '@jest/globals';
+import { planOperation } from '../../../../src/controllers/operation/plan.ts';
+import { planSchedule } from '../../../../src/controllers/schedule/plan.ts';
+import { outageOf } from '../../../../src/controllers/user/refusals.ts';
+import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';
+import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { followingCopy, standbySpec } from '../../../support/loop/copies.ts';
+import { turnedOn } from '../../../support/loop/history.ts';
+import { at } from '../../../support/loop/loop.ts';
+import { restartSpec } from '../../../support/loop/operations.ts';
+import { scheduleSpec } from '../../../support/loop/schedules.ts';
+import { SnapshotGround, Snapshots } from '../../../support/loop/snapshots.ts';
+
+const { ground: fed } = await followingCopy({ size: 1 });
+const copy = await fed.cluster();
+const { clusterID = '' } = copy.status ?? {};
+const takenOver: EtcdCluster = {
+  ...copy,
+  status: { observedGeneration: 1, ...copy.status, standby: { phase: 'TakenOver' } },
+};
+const metadata = { ...at, creationTimestamp: '2025-12-30T00:00:00Z' };
+
+test.each([
+  'CheckIntegrity',
+  'Defragment',
+  'MoveLeader',
+  'RecoverQuorum',
+  'ReplaceMember',
+  'Restart',
+  'Restore',
+  'RestoreKeys',
+  'RotateCertificates',
+] as const)('the operation %s is refused', (type) => {
+  const operation = { metadata, spec: restartSpec({ type, clusterID }) };
+  const planFor = (cluster: EtcdCluster) => planOperation({ now: fed.now, pods: {}, operation, cluster });
+  expect(planFor(copy)).toMatchObject({ kind: 'refused', reason: 'Standby' });
+  expect(planFor(takenOver)).not.toMatchObject({ reason: 'Standby' });
+});
+
+test('a schedule takes no snapshot', () => {
+  const seen = {
+    now: fed.now,
+    schedule: { metadata, spec: scheduleSpec({ immediate: true }) },
+    snapshots: [],
+    others: [],
+  };
+  expect(planSchedule({ ...seen, cluster: copy })).toEqual({
+    state: 'ready',
+    reason: 'Following',
+    message: expect.any(String),
+  });
+  expect(planSchedule({ ...seen, cluster: takenOver }).step?.kind).toBe('create');
+});
+
+test('an EtcdSnapshot waits', async () => {
+  const ground = new SnapshotGround();
+  await ground.createSurroundings();
+  await ground.createCluster();
+  const patch = { metadata: {}, spec: { standby: standbySpec } };
+  await ground.others.patch(etcdClusters, at, patch);
+  await ground.create();
+  const snapshots = new Snapshots(ground);
+  for (let pass = 0; pass < 3; pass += 1) await snapshots.pass();
+  expect([await ground.agents(), (await ground.snapshot())?.status?.message]).toEqual([
+    [],
+    expect.stringContaining('spec.standby'),
+  ]);
+});
+
+test('the history begins after the takeover', async () => {
+  const { ground, histories } = await turnedOn();
+  await ground.edit({ standby: standbySpec });
+  for (let pass = 0; pass < 3; pass += 1) await histories.pass();
+  const { items: bases } = await ground.others.list(etcdSnapshots, {});
+  expect([await ground.recorders(), bases, await ground.verdict()]).toEqual([[], [], 'False Standby']);
+  await ground.report({ standby: { phase: 'TakenOver' } });
+  await histories.pass();
+  expect(await ground.recorders()).toHaveLength(1);
+});
+
+test('an EtcdUser waits', () => {
+  expect(outageOf(copy)).toMatchObject({ state: 'waiting', message: expect.stringContaining('takeover') });
+});

@@ -1,0 +1,51 @@
+// The operator closes its connections to a member when its Pod is deleted, before etcd ends. Otherwise gRPC would reconnect for ever.
+import { expect, test } from '@jest/globals';
+import { feeders } from '../../../../src/agent/protocol/ask-feeder.ts';
+import { Memory } from '../../../../src/controllers/cluster/memory.ts';
+import { reconcileCluster, type Ports } from '../../../../src/controllers/cluster/reconcile.ts';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { settings } from './desired/example.ts';
+import { agents } from '../../../support/builders/agents.ts';
+import { untilSettled } from '../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+
+async function settled(forgotten: string[]) {
+  const ground = new Ground();
+  await ground.create(3);
+  await untilSettled(ground, new Operator(ground));
+  const { kube, etcd } = ground;
+  etcd.forget = (host?: string) => void forgotten.push(host ?? '');
+  const ports: Ports = {
+    sources: { feeders, kube, etcd, settings, agents, now: () => ground.now },
+    actors: { feeders, kube, etcd, mayWrite: () => undefined, onStep: () => undefined },
+    memory: new Memory(() => false),
+    later: () => undefined,
+    onDecision: () => undefined,
+    onObservation: () => undefined,
+    onAccess: () => undefined,
+  };
+  const pass = () => reconcileCluster(ports, `${at.namespace}/${at.name}`);
+  await pass();
+  const members = (await ground.cluster()).status?.members ?? [];
+  return { ground, pass, addresses: members.map((m) => ground.kubelet.addressOf(m.name)) };
+}
+
+test('after a Pod was replaced, the operator closes the old connection once', async () => {
+  const forgotten: string[] = [];
+  const { ground, pass, addresses } = await settled(forgotten);
+  expect(forgotten).toEqual([]);
+  await ground.deletePods();
+  for (let i = 0; i < 10; i += 1) {
+    await ground.moves();
+    await pass();
+  }
+  expect(forgotten.sort()).toEqual([...addresses].sort());
+});
+
+test('after the EtcdCluster was deleted, the operator closes all connections', async () => {
+  const forgotten: string[] = [];
+  const { ground, pass, addresses } = await settled(forgotten);
+  ground.others.remove(etcdClusters, at);
+  await pass();
+  expect(forgotten.sort()).toEqual([...addresses].sort());
+});

@@ -1,0 +1,146 @@
+// Which voters the operator asks for a hash of their data, how often, and when the answers can be compared.
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { compareData } from '../../../../src/controllers/cluster/observe/comparison.ts';
+import type { Comparison } from '../../../../src/controllers/cluster/observed/answer.ts';
+import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
+import { EtcdError } from '../../../../src/errors.ts';
+import type { DataHash, Endpoint } from '../../../../src/etcd/etcd.ts';
+import { FakeEtcd } from '../../../support/fakes/etcd.ts';
+import { FakeDisk } from '../../../support/fakes/raft.ts';
+import {
+  compared,
+  member,
+  members,
+  nameOf,
+  now,
+  observed,
+  running,
+  unchecked,
+  unreachable,
+  voter,
+} from '../../../support/builders/observed.ts';
+
+const shorts = ['a', 'b', 'c'];
+const asked = shorts.map((short) => ({ name: nameOf(short), host: short, serverName: short }));
+const started = (short: string) => member(short, voter(), unchecked());
+const coldStart = observed(members(...shorts.map(started)));
+
+/** Member c keeps the hash of an earlier compaction, also after a restart of the others. */
+class KeepsHash extends FakeEtcd {
+  readonly disks = shorts.map(() => new FakeDisk());
+  readonly asked: string[] = [];
+  keeps = false;
+  /** The host that never answers in time. */
+  slow = '';
+
+  override async hashKV(at: Endpoint, revision: bigint): Promise<DataHash> {
+    this.asked.push(`${at.host} ${String(revision)}`);
+    if (at.host === this.slow) throw new EtcdError('DeadlineExceeded', 'no answer in time');
+    const answer = await super.hashKV(at, revision);
+    return this.keeps && at.host === 'c' && revision > 0n ? { ...answer, compactRevision: 1n } : answer;
+  }
+}
+
+let etcd: KeepsHash;
+
+beforeEach(async () => {
+  etcd = new KeepsHash();
+  const initialCluster = shorts.map((short) => `${short}=http://${short}:2380`).join();
+  for (const [index, short] of shorts.entries()) {
+    const disk = etcd.disks[index] ?? new FakeDisk();
+    const its = { host: short, name: short, peerURL: `http://${short}:2380`, disk };
+    etcd.start({ ...its, initialCluster, state: 'new', token: 't', version: '3.6.16' });
+  }
+  etcd.tick(6);
+  await etcd.write({ host: 'a', serverName: 'a' }, 'k');
+});
+
+const damage = (...each: readonly string[]): void =>
+  each.forEach((damage, index) => Object.assign(etcd.disks[index] ?? {}, { damage }));
+
+const compare = (o: Observed, last?: Comparison) => compareData(etcd, asked, o, last);
+
+test('all voters are asked for one revision, and the leader comes last', async () => {
+  const found = await compare(coldStart);
+  expect(new Set(Object.values(found?.hashes ?? {})).size).toBe(1);
+  expect([found?.since, found?.at, Object.keys(found?.hashes ?? {})]).toEqual([
+    now,
+    now,
+    shorts.map((s) => `container-${s}`),
+  ]);
+  const { leader } = await etcd.status({ host: 'a', serverName: 'a' });
+  const last = await etcd.status({ host: etcd.asked.at(-1)?.split(' ')[0] ?? '', serverName: '' });
+  expect([etcd.asked.length, last.header.memberID]).toEqual([3, leader]);
+});
+
+test('a kept hash of an earlier compaction is not comparable, so all are asked for their latest revision', async () => {
+  etcd.keeps = true;
+  const found = await compare(coldStart);
+  expect(new Set(Object.values(found?.hashes ?? {})).size).toBe(1);
+  expect(etcd.asked.map((each) => each.split(' ')[1])).toEqual(['2', '2', '2', '0', '0', '0']);
+});
+
+test('a member that does not answer makes the comparison say nothing', async () => {
+  etcd.stop('c');
+  expect(Object.values((await compare(coldStart))?.hashes ?? {})).toEqual(['', '', '']);
+});
+
+test('a member that is too slow is left out', async () => {
+  etcd.slow = 'c';
+  const [a, b, c] = Object.values((await compare(coldStart))?.hashes ?? {});
+  expect([a, c]).toEqual([b, '']);
+  expect(a).not.toBe('');
+});
+
+describe('no member is asked', () => {
+  const differing = compared({ a: 'x', b: 'y', c: 'z' }, 4_000)(observed()).comparison;
+  const equal = compared({ a: 'x', b: 'x', c: 'x' }, 4_000)(observed()).comparison;
+  const later = (ms: number): Observed => ({ ...coldStart, now: now + ms });
+
+  test.each<[string, Observed, Comparison | undefined]>([
+    ['while all members were compared', observed(), undefined],
+    [
+      'while no majority answers',
+      observed(members(started('a'), member('b', voter(), unreachable()), member('c', voter(), unreachable()))),
+      undefined,
+    ],
+    ['of a single voter', observed(members(started('a'))), undefined],
+    ['again after equal answers', later(3_600_000), equal],
+    ['again too soon after different answers', later(3_999), differing],
+  ])('%s', async (_, o, last) => {
+    await compare(o, last);
+    expect(etcd.asked).toEqual([]);
+  });
+
+  test('but after different answers later again, and the pause gets longer', async () => {
+    damage('', 'pear', 'apple');
+    const next = await compare(later(4_000), differing);
+    expect([etcd.asked.length, next?.since, next?.at]).toEqual([3, now - 4_000, now + 4_000]);
+  });
+
+  test('but a difference between other members is a new one', async () => {
+    damage('', '', 'apple');
+    const next = await compare(later(4_000), differing);
+    expect([next?.since, next?.at]).toEqual([now + 4_000, now + 4_000]);
+  });
+
+  test('but answers that are not comparable do not end a difference', async () => {
+    damage('', 'pear', 'apple');
+    etcd.stop('c');
+    expect(await compare(later(4_000), differing)).toEqual(differing);
+  });
+
+  test('but for each new reason, also after equal answers', async () => {
+    const alarmed = members(
+      ...shorts.map((short) => member(short, voter(), running({ alarms: [{ type: 'CORRUPT' }] }))),
+    );
+    const next = await compare(observed(alarmed), equal);
+    expect([etcd.asked.length, next?.reasons]).toEqual([3, ['alarm']]);
+  });
+
+  test('but again after another member has started', async () => {
+    const { 'container-c': _, ...hashes } = equal?.hashes ?? {};
+    const next = await compare(later(1), { since: now - 4_000, at: now, reasons: ['start'], hashes });
+    expect([etcd.asked.length, next?.since]).toEqual([3, now + 1]);
+  });
+});

@@ -1,0 +1,110 @@
+// An observation that waits for members which end is given up. Without a quorum, each of its calls would wait for its deadline.
+import { expect, test } from '@jest/globals';
+import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
+import { onPodEnd, startClusters } from '../../../../src/controllers/cluster/controller.ts';
+import type { Etcd, Member } from '../../../../src/etcd/etcd.ts';
+import { createEventRecorder } from '../../../../src/kube/events.ts';
+import { monotonicClock } from '../../../../src/kube/clock.ts';
+import { pods } from '../../../../src/kube/objects.ts';
+import { createLog } from '../../../../src/process/log.ts';
+import { createMetrics } from '../../../../src/process/metrics.ts';
+import { settings } from './desired/example.ts';
+import { agents } from '../../../support/builders/agents.ts';
+import { labels } from '../../../../src/crd/labels.ts';
+import { untilSettled } from '../../../support/loop/loop-end.ts';
+import { at, Ground, guardedKube, Operator } from '../../../support/loop/loop.ts';
+
+test('when all Pods are deleted, the operator stops waiting for answers, and reports it', async () => {
+  const ground = new Ground();
+  await ground.create(3);
+  await untilSettled(ground, new Operator(ground));
+  const addresses = ((await ground.cluster()).status?.members ?? []).map((m) => ground.kubelet.addressOf(m.name));
+  ground.now = Date.now();
+  const { kube, etcd } = ground;
+  const [asked, reported, forgotten] = [
+    Promise.withResolvers<void>(),
+    Promise.withResolvers<void>(),
+    new Set<string>(),
+  ];
+  etcd.members = () => {
+    asked.resolve();
+    return new Promise<readonly Member[]>(() => undefined);
+  };
+  etcd.forget = (host) => void forgotten.add(host);
+  const writer = guardedKube(
+    () => kube,
+    async (_, write) => {
+      const written = await write();
+      reported.resolve();
+      return written;
+    },
+  );
+  const controller = startClusters({
+    kube,
+    writer,
+    etcd,
+    settings,
+    agents,
+    namespaces: [],
+    budgets: budgetsWithin(),
+    worksIn: () => Promise.resolve(true),
+    mayWrite: () => undefined,
+    events: createEventRecorder({ kube, clock: monotonicClock, instance: 'a' }),
+    log: createLog('silent'),
+    metrics: createMetrics(),
+  });
+  await asked.promise;
+  await ground.deletePods();
+  await reported.promise;
+  expect((await ground.cluster()).status?.plan?.reason).toBe('WaitingForDeletedPods');
+  expect([...forgotten].sort()).toEqual(addresses.sort());
+  await controller.stop();
+});
+
+test('while a Pod is missing, the operator does not wait for members that start', async () => {
+  const ground = new Ground();
+  await ground.create(3);
+  const operator = new Operator(ground);
+  await untilSettled(ground, operator);
+  const deadlines: (number | undefined)[] = [];
+  const status = ground.etcd.status.bind(ground.etcd);
+  const etcd: Pick<Etcd, 'status'> = {
+    status(to, milliseconds) {
+      deadlines.push(milliseconds);
+      return status(to);
+    },
+  };
+  Object.assign(ground.etcd, etcd);
+  const asked = async () => {
+    deadlines.length = 0;
+    await operator.pass();
+    return deadlines;
+  };
+  const [started, missing] = (await ground.others.list(pods, {})).items;
+  const startedAt = new Date(ground.now).toISOString();
+  const containerStatuses = [{ ...started?.status?.containerStatuses?.[0], state: { running: { startedAt } } }];
+  const justStarted = { metadata: {}, status: { containerStatuses } };
+  await ground.others.patch(pods, { ...at, ...started?.metadata }, justStarted, 'status');
+  expect(await asked()).toEqual([undefined, undefined, undefined]);
+  ground.others.remove(pods, { ...at, ...missing?.metadata });
+  expect((await asked()).slice(0, 2)).toEqual([100, undefined]);
+  ground.now += 10_000;
+  expect((await asked()).slice(0, 2)).toEqual([undefined, undefined]);
+});
+
+test('the end of a member rings once, and its deletion once more', () => {
+  const rung: (string | undefined)[] = [];
+  const bell = onPodEnd((_, address) => rung.push(address));
+  const pod = { metadata: { name: 'a', uid: 'u', labels: { [labels.member]: 'a' } } };
+  const status = { phase: 'Running', podIP: '10.0.0.1' };
+  const ending = { metadata: { ...pod.metadata, deletionTimestamp: '2026-01-01T00:00:00Z' } };
+  bell({ ...pod, status }, 'MODIFIED');
+  expect(rung).toEqual([]);
+  bell({ ...ending, status }, 'MODIFIED');
+  bell({ ...ending, status }, 'MODIFIED');
+  expect(rung).toEqual(['10.0.0.1']);
+  bell({ ...ending, status: { ...status, phase: 'Succeeded' } }, 'DELETED');
+  expect(rung).toEqual(['10.0.0.1', undefined]);
+  bell({ metadata: { ...ending.metadata, labels: {} }, status }, 'DELETED');
+  expect(rung).toHaveLength(2);
+});

@@ -1,0 +1,84 @@
+// The status of a cluster with `backup.history`: the note of its controller, BackedUp, and members with other data.
+import { expect, test } from '@jest/globals';
+import { withHistory } from '../../../../src/controllers/cluster/report/backup.ts';
+import type { Verdict } from '../../../../src/crd/conditions.ts';
+import { historyNoteKey, historyNoteName } from '../../../../src/crd/helpers/history-note.ts';
+import { labels } from '../../../../src/crd/labels.ts';
+import { configMaps } from '../../../../src/kube/objects.ts';
+import { compactTwice, damage, membersOf } from '../../../support/loop/corrupt.ts';
+import { history } from '../../../support/loop/history.ts';
+import { settled } from '../../../support/loop/lifecycle.ts';
+import { untilTrue } from '../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { now, observed } from '../../../support/builders/observed.ts';
+import { destination } from '../../../support/loop/snapshots.ts';
+
+const backup = { destination, history };
+const verdict = (status: Verdict['status'], reason: string): Verdict => ({ status, reason, message: `${reason}.` });
+const [onTime, late] = [verdict('True', 'HistoryOnTime'), verdict('False', 'StoreRefused')];
+const [scheduled, missed] = [verdict('True', 'SnapshotsOnTime'), verdict('False', 'SnapshotTooOld')];
+
+function backedUp(own: Verdict | undefined, ofSchedules: Verdict | undefined, ageMs = 0): string {
+  const o = observed();
+  const cluster = { ...o.cluster, spec: { ...o.cluster.spec, backup } };
+  const note = own && { history: { at: now - ageMs, backup: {}, verdict: own } };
+  const { status = '', reason = '' } = withHistory({ ...o, cluster, ...note }, ofSchedules) ?? {};
+  return `${status} ${reason}`;
+}
+
+test.each<[Verdict | undefined, Verdict | undefined, string]>([
+  [onTime, undefined, 'True HistoryOnTime'],
+  [late, undefined, 'False StoreRefused'],
+  [onTime, scheduled, 'True SnapshotsOnTime'],
+  [onTime, missed, 'False SnapshotTooOld'],
+  [late, scheduled, 'False StoreRefused'],
+  [late, missed, 'False StoreRefused'],
+  [undefined, scheduled, 'Unknown HistoryUnknown'],
+  [undefined, missed, 'False SnapshotTooOld'],
+])('BackedUp with the history %j and the schedules %j is %s', (own, ofSchedules, wanted) => {
+  expect(backedUp(own, ofSchedules)).toBe(wanted);
+});
+
+test('an old note never says that the cluster is backed up', () => {
+  expect(backedUp(onTime, undefined, 120_000)).toBe('Unknown HistoryUnknown');
+});
+
+test('the status has the range of the note, and keeps it without a note', async () => {
+  const ground = new Ground();
+  await settled(ground, { size: 1, backup });
+  const range = { from: '2026-01-01T00:00:00Z', until: '2026-01-01T01:00:00Z' };
+  const its = { [labels.cluster]: at.name, [labels.clusterUID]: (await ground.cluster()).metadata?.uid ?? '' };
+  const metadata = { ...at, name: historyNoteName(at.name), labels: its };
+  const data = { [historyNoteKey]: JSON.stringify({ at: ground.now, backup: range, verdict: onTime }) };
+  const statusNow = async () => {
+    await new Operator(ground).pass();
+    const { status } = await ground.cluster();
+    return [status?.backup, status?.conditions?.find(({ type }) => type === 'BackedUp')?.reason, status?.plan?.kind];
+  };
+  await ground.others.create(configMaps, { metadata, data });
+  expect(await statusNow()).toEqual([range, 'HistoryOnTime', 'Settled']);
+  ground.others.remove(configMaps, metadata);
+  expect(await statusNow()).toEqual([range, 'HistoryUnknown', 'Settled']);
+});
+
+test('the history learns of a member with other data, and of its last good revision', async () => {
+  const ground = new Ground();
+  await settled(ground, { size: 3, backup });
+  const operator = new Operator(ground);
+  await compactTwice(ground, operator);
+  const { equalRevision } = (await ground.cluster()).status?.integrity ?? {};
+  expect(Number(equalRevision)).toBeGreaterThan(0);
+  const { name = '', id } = (await membersOf(ground)).find(({ leader }) => leader !== true) ?? {};
+  await damage(ground, name);
+  await compactTwice(ground, operator);
+  await untilTrue(ground, operator, async () => !(await membersOf(ground)).some((m) => m.name === name));
+  const { divergent = [] } = (await ground.cluster()).status?.integrity ?? {};
+  expect(divergent).toMatchObject([{ name, id, equalRevision }]);
+});
+
+test('without a history, compactions change nothing in the status', async () => {
+  const ground = new Ground();
+  await settled(ground, { size: 3 });
+  await compactTwice(ground, new Operator(ground));
+  expect((await ground.cluster()).status?.integrity?.equalRevision).toBeUndefined();
+});

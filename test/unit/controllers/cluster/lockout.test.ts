@@ -1,0 +1,241 @@
+// The password of the operator is changed or lost, or the data has another one: the whole loop. The operator gets back in, and clients without
+// a certificate never reach a member that asks for one.
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { rootEntries } from '../../../../src/controllers/cluster/assess/auth/auth.ts';
+import { operatorUser, type AuthEntry } from '../../../../src/etcd/auth.ts';
+import { claims, configMaps, pods, secrets } from '../../../../src/kube/objects.ts';
+import { tlsSpec } from '../../../support/loop/certificates.ts';
+import { accepts } from '../../../support/fakes/login.ts';
+import { inSnapshot } from '../../../support/fakes/restore.ts';
+import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
+import { clusterOf, edit, remove } from '../../../support/loop/lifecycle.ts';
+import { untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
+import { at, type Ground } from '../../../support/loop/loop.ts';
+import { ask, isDone, Operations } from '../../../support/loop/operations.ts';
+import { loginSecret, PasswordOnly } from '../../../support/loop/password-only.ts';
+import { addOperator, addSnapshot } from '../../../support/loop/restored.ts';
+import { anyMember, authSpec, putPassword } from '../../../support/loop/users.ts';
+import { exampleSpec } from './desired/example.ts';
+
+let all: PasswordOnly;
+let ground: Ground;
+
+beforeEach(() => {
+  all = new PasswordOnly();
+  ({ ground } = all);
+  all.check = all.servesPasswords;
+});
+
+const takeAway = async (entry: AuthEntry) => ground.etcd.changeAuthentication(await anyMember(ground), entry, false);
+
+const ofSecret = {
+  'is deleted': async () => ground.others.remove(secrets, loginSecret),
+  'gets another password': () => putPassword(ground, 'chosen', loginSecret.name),
+  'is emptied': () => putPassword(ground, '', loginSecret.name),
+  'gets a password that is too long': () => putPassword(ground, 'x'.repeat(73), loginSecret.name),
+};
+
+const ofUser = {
+  'gets another password': async () => ground.etcd.setPassword(await anyMember(ground), operatorUser, btoa('by hand')),
+  'is deleted': () => takeAway({ kind: 'User', user: operatorUser }),
+  'loses its role': () => takeAway({ kind: 'UserRole', user: operatorUser, role: 'root' }),
+};
+
+const podsNotIn = async (before: readonly string[]) =>
+  (await all.podUIDs()).filter((uid) => !before.includes(uid)).length;
+const untilLockedOut = () => untilTrue(ground, all, async () => (await all.plan())?.reason === 'AuthenticationOn');
+
+async function wait(passes: number): Promise<void> {
+  for (let n = 0; n < passes; n += 1) await all.pass().then(() => ground.moves());
+}
+
+describe('no member restarts', () => {
+  test.each(Object.entries(ofSecret))('when the Secret %s', async (_, change) => {
+    await all.running();
+    const [before, password] = [await all.podUIDs(), await all.password()];
+    await change();
+    await all.settle();
+    await all.expectLoggedIn();
+    expect(await all.password()).not.toBe(password);
+    expect(await podsNotIn(before)).toBe(0);
+  });
+
+  test('when the notes are deleted', async () => {
+    await all.running();
+    const before = await all.podUIDs();
+    ground.others.remove(configMaps, { ...at, name: 'shop-auth' });
+    await all.settle();
+    await all.expectLoggedIn();
+    expect(await podsNotIn(before)).toBe(0);
+  });
+
+  test.each(Object.entries(ofUser))('when the user %s, and root has a password', async (_, change) => {
+    await putPassword(ground, 'of root', 'root');
+    await all.running({ auth: authSpec({ rootPasswordSecret: { name: 'root', key: 'password' } }) });
+    const before = await all.podUIDs();
+    await change();
+    await all.settle();
+    await all.expectLoggedIn();
+    expect(await podsNotIn(before)).toBe(0);
+  });
+});
+
+describe('one member restarts twice', () => {
+  test.each(Object.entries(ofUser))('when the user %s', async (_, change) => {
+    await all.running();
+    const before = await all.podUIDs();
+    await change();
+    await all.settle();
+    await all.expectLoggedIn();
+    expect(await podsNotIn(before)).toBe(1);
+  });
+
+  test.each(['Require', 'Disabled'] as const)(
+    'when the Secret is lost while no operator runs, with peer TLS %s',
+    async (peer) => {
+      await all.running({ tls: tlsSpec('Require', peer, { requireCertificate: false }) });
+      const before = await all.podUIDs();
+      ground.others.remove(secrets, loginSecret);
+      all.restartOperator();
+      await all.settle();
+      await all.expectLoggedIn();
+      expect(await podsNotIn(before)).toBe(1);
+    },
+  );
+});
+
+describe('a person restarts a member', () => {
+  test.each([
+    ['that is the only one', { size: 1 }],
+    ['while the rollout is paused', { rollout: { ...exampleSpec().rollout, paused: true } }],
+  ])('%s, and the operator tries the password once a minute until then', async (_, changes) => {
+    await all.running(changes);
+    const [before, tried] = [await all.podUIDs(), all.logins.tried.length];
+    await ofUser['gets another password']();
+    await untilLockedOut();
+    await wait(40);
+    expect([await podsNotIn(before), all.logins.tried.length - tried]).toEqual([0, 2]);
+    const [, name = ''] = /delete pod (\S+)`/.exec((await all.plan())?.action ?? '') ?? [];
+    const { metadata } = await ground.others.get(pods, { ...at, name });
+    await ground.others.delete(pods, { ...at, name }, metadata?.uid ?? '');
+    await all.settle();
+    await all.expectLoggedIn(before.length);
+  });
+
+  test('while another one is down', async () => {
+    await all.running();
+    const before = await all.podUIDs();
+    await ofUser['gets another password']();
+    ground.etcd.cutOff((await all.pods()).at(-1)?.ip ?? '');
+    await untilLockedOut();
+    await wait(5);
+    expect(await podsNotIn(before)).toBe(0);
+  });
+});
+
+test('a member in memory never restarts for the operator, and the earlier password heals', async () => {
+  await all.running({ storage: { ...exampleSpec().storage, medium: 'Memory' } });
+  const [before, password] = [await all.podUIDs(), await all.password()];
+  await ofSecret['gets another password']();
+  all.restartOperator();
+  await untilLockedOut();
+  await wait(5);
+  expect((await all.plan())?.action).toContain('put the earlier password back');
+  await putPassword(ground, password, loginSecret.name);
+  await all.settle();
+  await all.expectLoggedIn();
+  expect(await podsNotIn(before)).toBe(0);
+});
+
+test('after a lost quorum, the operator gets into the recovered data without its old password', async () => {
+  ground.kubelet.nodes = 4;
+  await addOperator(ground);
+  await all.running();
+  const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
+  for (const { name } of members.slice(0, 2)) {
+    ground.others.remove(claims, { ...at, name });
+    ground.others.remove(pods, { ...at, name });
+  }
+  ground.others.remove(secrets, loginSecret);
+  all.restartOperator();
+  await untilTrue(ground, all, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
+  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  const operations = new Operations(ground);
+  await untilTrue(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
+    isDone(ground, 'go-on'),
+  );
+  await untilSettled(ground, all);
+  expect((await all.pods()).map((pod) => pod.withoutCertificates)).toEqual([true, true, true]);
+  expect((await ground.cluster()).status?.auth).toEqual({ enabled: true });
+  expect(all.logins.tried).not.toEqual([]);
+});
+
+const ofOtherOperator: readonly AuthEntry[] = [
+  { kind: 'User', user: operatorUser },
+  { kind: 'UserRole', user: operatorUser, role: 'root' },
+];
+
+describe.each<[string, readonly AuthEntry[]]>([
+  ['with another password of the operator', [...rootEntries, ...ofOtherOperator, { kind: 'Enabled' }]],
+  ['without the user of the operator', [...rootEntries, { kind: 'Enabled' }]],
+])('a snapshot %s', (_, entries) => {
+  beforeEach(async () => {
+    await addOperator(ground);
+    await addSnapshot(ground);
+    all.check = async () => {
+      await all.servesPasswords();
+      expect((await all.plan())?.reason).not.toBe('AuthenticationOn');
+      for (const { metadata } of (await ground.others.list(claims, at)).items) {
+        const disk = await ground.kubelet.diskOf(metadata?.name ?? '').catch(() => undefined);
+        if (disk === undefined || disk.log.at(-1) !== inSnapshot.at(-1)) continue;
+        disk.log = [
+          ...disk.log,
+          ...entries.map((entry) => ({ type: 'auth', change: { entry, isWanted: true } }) as const),
+        ];
+      }
+    };
+  });
+
+  test.each([1, 3])('starts a cluster of %d', async (size) => {
+    await all.running({ size, bootstrap: { restore: fromSnapshot } });
+    await all.expectLoggedIn(size);
+    expect(all.operator.writes.filter((write) => /^(evict|delete) Pod/.test(write)).length).toBeLessThanOrEqual(2);
+  });
+
+  test('replaces the data of a running cluster', async () => {
+    await all.running();
+    const { clusterID = '' } = (await ground.cluster()).status ?? {};
+    await ask(ground, 'back', { type: 'Restore', clusterID, restore: fromSnapshot });
+    const operations = new Operations(ground);
+    await untilTrue(ground, { isStopped: false, pass: () => all.pass().then(() => operations.pass()) }, () =>
+      isDone(ground, 'back'),
+    );
+    await untilSettled(ground, all);
+    const log = ground.etcd.logOf((await anyMember(ground)).host);
+    expect(log).toEqual(expect.arrayContaining([...inSnapshot]));
+    expect(accepts(log, { user: operatorUser, password: await all.password() })).toBe(true);
+    expect((await all.pods()).map((pod) => pod.withoutCertificates)).toEqual([true, true, true]);
+  });
+});
+
+test('a cluster that continues with retained PVCs gets a new password', async () => {
+  await all.running();
+  const password = await all.password();
+  await remove(ground, 'Background');
+  while ((await clusterOf(ground)) !== undefined || (await all.pods()).length > 0) await wait(1);
+  all.restartOperator();
+  await all.running({ bootstrap: { retainedClaims: 'Adopt' } });
+  await all.expectLoggedIn();
+  expect(await all.password()).not.toBe(password);
+});
+
+test('a cluster that wakes up needs no certificate', async () => {
+  await all.running();
+  await edit(ground, { size: 0 });
+  await untilSettled(ground, all);
+  all.restartOperator();
+  all.check = async () => expect((await all.pods()).filter((pod) => !pod.withoutCertificates)).toEqual([]);
+  await edit(ground, { size: 3 });
+  await untilSettled(ground, all);
+  await all.expectLoggedIn();
+});

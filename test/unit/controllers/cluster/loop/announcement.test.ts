@@ -1,0 +1,88 @@
+// A learner whose raft snapshot has its own announcement serves clients late: the whole loop against fakes.
+import { expect, test } from '@jest/globals';
+import { pods, type Pod } from '../../../../../src/kube/objects.ts';
+import { all, edit, settled } from '../../../../support/loop/lifecycle.ts';
+import { expectWhole, untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+
+/** The fake kubelet numbers the containers of a Pod. */
+const startsOf = ({ status }: Pod): number => Number(status?.containerStatuses?.[0]?.containerID?.split('-').at(-1));
+const imageOf = ({ spec }: Pod): string => spec?.containers[0]?.image ?? '';
+const versionsIn = async (ground: Ground) => (await ground.cluster()).status?.members?.map(({ version }) => version);
+
+/** Three voters become five, until the status says that a learner waits for its announcement. */
+async function untilOneWaits(
+  ground: Ground,
+  operator: Operator,
+  electionTimeout = '1s',
+  waitsMs = 16_000,
+): Promise<Pod> {
+  const etcd = { electionTimeout, autoCompaction: { mode: 'Periodic', period: '5m' } } as const;
+  await settled(ground, { size: 3, version: '3.6.15', etcd, recovery: { replaceAfter: '10s' } });
+  ground.etcd.missAnnouncements(waitsMs / Ground.moveMs);
+  await ground.resize(5);
+  const message = async () => (await ground.cluster()).status?.plan?.message ?? '';
+  await untilTrue(ground, operator, async () => (await message()).includes('until etcd has confirmed its address'));
+  const told = await message();
+  const learner = (await all(ground, pods)).find(({ metadata }) => told.includes(metadata?.name ?? ''));
+  if (learner === undefined) throw new Error(`no Pod for: ${told}`);
+  return learner;
+}
+
+test.each([
+  ['1s', 16_000],
+  ['20s', 46_000],
+])(
+  'new members that miss their own announcement are neither restarted nor replaced: election timeout %s',
+  async (election, waitsMs) => {
+    const ground = new Ground();
+    const operator = new Operator(ground);
+    const learner = await untilOneWaits(ground, operator, election, waitsMs);
+    await untilSettled(ground, operator);
+    await expectWhole(ground, 5);
+    const after = await all(ground, pods);
+    expect(after.map(({ metadata }) => metadata?.uid)).toContain(learner.metadata?.uid);
+    expect(after.map(startsOf)).toEqual([1, 1, 1, 1, 1]);
+    expect(operator.errors).toEqual([]);
+  },
+);
+
+/** What the operator 0.1.0 wrote to restart such a learner: the same image with its digest, and the same hash. */
+async function addDigest(ground: Ground, pod: Pod): Promise<string> {
+  const image = `${imageOf(pod)}@sha256:${'0'.repeat(64)}`;
+  const annotations = {
+    'etcdoperator.dev/images': `etcd=${image}`,
+    'etcdoperator.dev/former-container': pod.status?.containerStatuses?.[0]?.containerID ?? '',
+  };
+  const containers = pod.spec?.containers.map((container) => ({ ...container, image })) ?? [];
+  const patch = { metadata: { annotations }, spec: { containers } };
+  await ground.others.patch(pods, { ...at, name: pod.metadata?.name ?? '' }, patch);
+  return image;
+}
+
+test.each([
+  ['before the kubelet has ended the container', 0],
+  ['while the container starts again', 1],
+  ['after the restart', 5],
+])('a member with a digest from 0.1.0 keeps running, and gets the next version: taken over %s', async (_, moves) => {
+  const ground = new Ground();
+  const learner = await untilOneWaits(ground, new Operator(ground));
+  const image = await addDigest(ground, learner);
+  for (let i = 0; i < moves; i += 1) await ground.moves();
+  const itsPod = async () =>
+    (await all(ground, pods))
+      .filter(({ metadata }) => metadata?.uid === learner.metadata?.uid)
+      .map((pod) => [startsOf(pod), imageOf(pod)]);
+
+  const operator = new Operator(ground);
+  await untilSettled(ground, operator);
+  await expectWhole(ground, 5);
+  expect(await itsPod()).toEqual([[2, image]]);
+  expect(await versionsIn(ground)).toEqual(Array.from({ length: 5 }, () => '3.6.15'));
+
+  await edit(ground, { version: '3.6.16' });
+  await untilSettled(ground, operator);
+  expect(await itsPod()).toEqual([[3, imageOf(learner).replace('3.6.15', '3.6.16')]]);
+  expect(await versionsIn(ground)).toEqual(Array.from({ length: 5 }, () => '3.6.16'));
+  expect(operator.errors).toEqual([]);
+});

@@ -1,0 +1,148 @@
+// A cluster with an early patch of 3.4 loses its quorum: the whole loop against fakes. A later patch skips revisions for it, and no image that is
+// missing keeps the cluster down.
+import { expect, test } from '@jest/globals';
+import type { EtcdClusterStatus } from '../../../../../src/crd/schema/etcdcluster.ts';
+import { KubeError } from '../../../../../src/errors.ts';
+import { minors } from '../../../../../src/etcd/versions.ts';
+import { claims, pods, type Pod } from '../../../../../src/kube/objects.ts';
+import { same } from '../../../../../src/values/same.ts';
+import { isRestorePod } from '../../../../support/fakes/restore.ts';
+import { leaving } from '../../../../support/loop/left.ts';
+import { edit, settled } from '../../../../support/loop/lifecycle.ts';
+import { untilTrue } from '../../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { ask, both, operationOf, Operations } from '../../../../support/loop/operations.ts';
+import { addOperator } from '../../../../support/loop/restored.ts';
+
+const [early, { newest }] = ['3.4.16', minors['3.4']];
+const digest = `sha256:${'a'.repeat(64)}`;
+const repository = 'mirror.example/etcd';
+
+/** Two of three volumes are lost, and an EtcdOperation asks for the recovery. */
+async function lose(changes: object = {}, version = early): Promise<Ground> {
+  const ground = new Ground();
+  ground.kubelet.nodes = 4;
+  await addOperator(ground);
+  await settled(ground, { size: 3, version, image: { repository, pullPolicy: 'IfNotPresent' } });
+  await edit(ground, changes);
+  const { members = [], clusterID = '' } = (await ground.cluster()).status ?? {};
+  for (const { name } of members.slice(0, 2)) {
+    ground.others.remove(claims, { ...at, name });
+    ground.others.remove(pods, { ...at, name });
+  }
+  await untilTrue(ground, new Operator(ground), async () => (await ground.cluster()).status?.quorumLoss !== undefined);
+  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  return ground;
+}
+
+const toolOf = ({ spec }: Pod) => spec?.initContainers?.find(({ name }) => name === 'restore');
+const podsOf = async (ground: Ground) => (await ground.others.list(pods, { namespace: at.namespace })).items;
+
+/** The CRD refuses any other change of `bootstrap`, and the fake does not know its rules. */
+function expectAllowed(before: EtcdClusterStatus | undefined, now: EtcdClusterStatus | undefined): void {
+  if (same(now?.recoveries, before?.recoveries)) expect(now?.bootstrap).toEqual(before?.bootstrap);
+}
+
+/** `tool`: the image that has restored the data. `members`: each image that a new member ever had. */
+async function recovered(ground: Ground, operator = new Operator(ground)) {
+  const old = new Set((await podsOf(ground)).map(({ metadata }) => metadata?.uid));
+  const members = new Set<string | undefined>();
+  let tool: ReturnType<typeof toolOf>;
+  let before = (await ground.cluster()).status;
+  await untilTrue(ground, both(operator, new Operations(ground)), async () => {
+    const { status } = await ground.cluster();
+    expectAllowed(before, status);
+    before = status;
+    for (const pod of await podsOf(ground)) {
+      if (isRestorePod(pod)) tool = toolOf(pod);
+      else if (!old.has(pod.metadata?.uid)) members.add(pod.spec?.containers[0]?.image);
+    }
+    return (await operationOf(ground, 'go-on'))?.status?.completionTime !== undefined;
+  });
+  const { result, message = '' } = (await operationOf(ground, 'go-on'))?.status ?? {};
+  expect([result, (await ground.cluster()).status?.size]).toEqual(['Succeeded', 3]);
+  const jumps = tool?.args?.some((arg) => arg.startsWith('--bump-revision'));
+  return { tool: tool?.image, members: [...members], jumps, warns: message.includes('restart the clients') };
+}
+
+const image = (tag: string): string => `${repository}:v${tag}`;
+const jumped = (tool: string, member: string) => ({
+  tool: image(tool),
+  members: [image(member)],
+  jumps: true,
+  warns: false,
+});
+const notJumped = (tag: string) => ({ tool: image(tag), members: [image(tag)], jumps: false, warns: true });
+
+test.each([
+  ['members start with the patch that the spec names', {}, jumped(newest, early)],
+  ['without a version in the spec, the cluster stays on the newest patch', { version: null }, jumped(newest, newest)],
+  ['a later patch in the spec does the work', { version: '3.4.27' }, jumped('3.4.27', '3.4.27')],
+  ['a pinned image stays', { image: { digest } }, notJumped(`${early}@${digest}`)],
+  ['a pinned image stays without a version', { version: null, image: { digest } }, notJumped(`${early}@${digest}`)],
+])('%s', async (_, changes, expected) => {
+  expect(await recovered(await lose(changes))).toEqual(expected);
+});
+
+test('a patch that can skip revisions recovers its own data', async () => {
+  expect(await recovered(await lose({}, '3.4.27'))).toEqual(jumped('3.4.27', '3.4.27'));
+});
+
+/** Until the status names the image. */
+async function withoutNewest(changes: object = {}, reason = 'ImagePullBackOff'): Promise<Ground> {
+  const ground = await lose(changes);
+  ground.kubelet.images.is(image(newest), { reason, message: 'not found' });
+  const all = both(new Operator(ground), new Operations(ground));
+  await untilTrue(
+    ground,
+    all,
+    async () => (await ground.cluster()).status?.plan?.message.includes(image(newest)) === true,
+  );
+  return ground;
+}
+
+test.each(['ImagePullBackOff', 'ErrImageNeverPull'])(
+  '%s: the status names the image and the ways out, and then the early patch does the work',
+  async (reason) => {
+    const ground = await withoutNewest({}, reason);
+    const { next, action } = (await ground.cluster()).status?.plan ?? {};
+    expect([next, action]).toEqual([expect.stringContaining(early), expect.stringContaining('spec.version')]);
+    expect(await recovered(ground)).toEqual(notJumped(early));
+  },
+);
+
+test('on the way back to the early patch, the status blames no edit of the spec', async () => {
+  const ground = await withoutNewest();
+  const said = new Set<string | undefined>();
+  await untilTrue(ground, both(new Operator(ground), new Operations(ground)), async () => {
+    said.add((await ground.cluster()).status?.plan?.message);
+    return (await podsOf(ground)).some((pod) => isRestorePod(pod) && toolOf(pod)?.image === image(early));
+  });
+  expect([...said].join('\n')).not.toContain('spec has changed');
+});
+
+test('the way back to the early patch ends there, wherever the operator stops', async () => {
+  const whole = await withoutNewest({ version: null });
+  const { operator, left } = leaving(whole, 'before');
+  expect(await recovered(whole, operator)).toEqual(notJumped(early));
+  for (const { ground } of left.slice(0, 8)) expect(await recovered(ground)).toEqual(notJumped(early));
+});
+
+test.each([
+  ['another patch', { version: '3.4.30' }, jumped('3.4.30', '3.4.30')],
+  ['another registry', { image: { repository: 'other/etcd' } }, { tool: `other/etcd:v${newest}`, jumps: true }],
+])('%s in the spec brings the jump while the image is missing', async (_, changes, expected) => {
+  const ground = await withoutNewest();
+  await edit(ground, changes);
+  expect(await recovered(ground)).toMatchObject(expected);
+});
+
+test('a policy refuses the image, so the early patch does the work', async () => {
+  const ground = await lose();
+  const operator = new Operator(ground, async (write, go) => {
+    const isNewest = (await ground.cluster()).status?.bootstrap?.version === newest;
+    if (isNewest && write === 'create Pod') throw new KubeError('Forbidden', `${image(newest)} is not signed`);
+    return go();
+  });
+  expect(await recovered(ground, operator)).toEqual(notJumped(early));
+});

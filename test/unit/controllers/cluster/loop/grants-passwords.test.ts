@@ -1,0 +1,221 @@
+// The passwords of EtcdUsers, and an operator that is killed anywhere: the whole loop against fakes.
+import { beforeAll, beforeEach, expect, test } from '@jest/globals';
+import { overlapMs } from '../../../../../src/crd/helpers/grants.ts';
+import { claims, configMaps, pods, secrets } from '../../../../../src/kube/objects.ts';
+import {
+  accountsIn,
+  addUser,
+  delegatingCluster,
+  editUser,
+  grantOf,
+  loginOf,
+  notesAt,
+  notesOf,
+  removeUser,
+  rightsIn,
+  seedAt,
+  setStatus,
+  untilQuiet,
+  warningsOf,
+} from '../../../../support/loop/accounts.ts';
+import { Certificates, withCertificates } from '../../../../support/loop/certificates.ts';
+import { untilTrue } from '../../../../support/loop/loop-end.ts';
+import { at, Ground, Operator, stopping } from '../../../../support/loop/loop.ts';
+import { ask, isDone, Operations } from '../../../../support/loop/operations.ts';
+import { addOperator } from '../../../../support/loop/restored.ts';
+import { secretsIn } from '../../../../support/secrets-in.ts';
+import { anyMember, passwordOf, putSecret } from '../../../../support/loop/users.ts';
+
+const key = 'prod/app';
+const spec = { login: 'Password', permissions: [{ access: 'Read', prefix: '/x/' } as const] } satisfies Parameters<
+  typeof addUser
+>[2];
+
+let start: Ground;
+let ground: Ground;
+let operator: Operator;
+
+beforeAll(async () => {
+  start = await delegatingCluster();
+});
+
+beforeEach(() => {
+  ground = new Ground(start);
+  operator = new Operator(ground);
+});
+
+const quiet = () => untilQuiet(ground, operator);
+
+/** The passwords with which the user gets its keys. */
+async function working(): Promise<readonly (string | undefined)[]> {
+  const users = Object.entries(await rightsIn(ground)).filter(([, rights]) => rights.join() === 'Read /x/');
+  return (await Promise.all(users.map(([user]) => passwordOf(ground, user)))).sort((a = '', b = '') =>
+    a < b ? -1 : 1,
+  );
+}
+
+/** The Secret gets the login, and the status says so. */
+async function shown(): Promise<string> {
+  await quiet();
+  const { username, password } = await loginOf(ground, key);
+  await setStatus(ground, key, { username, login: 'Password' });
+  await quiet();
+  return password;
+}
+
+const first = () => addUser(ground, key, spec).then(shown);
+const replaced = (replacements: number) => setStatus(ground, key, { replacements }).then(shown);
+
+test('etcd has the password that follows from the seed, and no plan, status or note has either', async () => {
+  const password = await first();
+  expect(await working()).toEqual([password]);
+  const seed = await ground.others.get(secrets, seedAt);
+  const text = JSON.stringify([operator.memory.observed('prod/shop'), operator.events, await notesOf(ground)]);
+  expect([secretsIn(text, [seed]), text.includes(password)]).toEqual([[], false]);
+  expect(seed.metadata?.ownerReferences).toEqual(
+    (await ground.others.get(configMaps, notesAt)).metadata?.ownerReferences,
+  );
+});
+
+test('the old password works until an hour after the Secret has the new one', async () => {
+  const old = await first();
+  await setStatus(ground, key, { replacements: 1 });
+  await quiet();
+  ground.now += 2 * overlapMs;
+  const next = await shown();
+  expect((await loginOf(ground, key)).username).toBe('app.alternate');
+  ground.now += overlapMs - 60_000;
+  await quiet();
+  expect(await working()).toEqual([old, next].sort());
+  ground.now += 60_000;
+  await quiet();
+  expect(await working()).toEqual([next]);
+});
+
+test('a further replacement ends the oldest password at once, but never the one in the Secret', async () => {
+  const oldest = await first();
+  await setStatus(ground, key, { replacements: 1 });
+  await quiet();
+  const second = await loginOf(ground, key);
+  await setStatus(ground, key, { replacements: 2 });
+  await quiet();
+  expect(await working()).toEqual([oldest, second.password].sort());
+  await setStatus(ground, key, { username: second.username });
+  const third = await shown();
+  expect(await working()).toEqual([second.password, third].sort());
+  expect(third).not.toBe(oldest);
+});
+
+test('after the seed is deleted, the next turn begins', async () => {
+  const old = await first();
+  ground.others.remove(secrets, seedAt);
+  const next = await shown();
+  expect([await working(), next === old]).toEqual([[old, next].sort(), false]);
+});
+
+test('no password follows from a seed that is too short', async () => {
+  await putSecret(ground, seedAt.name, { seed: '' });
+  await addUser(ground, key, spec);
+  await quiet();
+  expect([await rightsIn(ground), await warningsOf(ground)]).toMatchObject([{}, [{ reason: 'UsersNotUpdated' }]]);
+  expect(await accountsIn(ground)).toEqual([]);
+});
+
+test('a seed that Kubernetes refuses holds up no user with a certificate', async () => {
+  ground.kube.forbid('create', 'Secret');
+  await addUser(ground, key, spec);
+  await addUser(ground, 'team-a/web');
+  await quiet();
+  expect(Object.keys(await rightsIn(ground))).toEqual(['team-a_web']);
+});
+
+test('without the notes, the password in the Secret stays, and a replaced one does not return', async () => {
+  await first();
+  const current = await replaced(1);
+  ground.others.remove(configMaps, notesAt);
+  expect([await shown(), await working()]).toEqual([current, [current]]);
+});
+
+async function recoverQuorum(): Promise<void> {
+  const { clusterID = '', members = [] } = (await ground.cluster()).status ?? {};
+  for (const { name } of members.slice(0, 2)) {
+    ground.others.remove(claims, { ...at, name });
+    ground.others.remove(pods, { ...at, name });
+  }
+  const [secure, operations] = [withCertificates(operator, new Certificates(ground)), new Operations(ground)];
+  await untilTrue(ground, secure, async () => (await ground.cluster()).status?.quorumLoss?.lost.length === 2);
+  await ask(ground, 'go-on', { type: 'RecoverQuorum', clusterID });
+  await untilTrue(ground, { isStopped: false, pass: () => secure.pass().then(() => operations.pass()) }, () =>
+    isDone(ground, 'go-on'),
+  );
+}
+
+test('in a new etcd cluster, the same passwords are set again', async () => {
+  ground.kubelet.nodes = 4;
+  await addOperator(ground);
+  const both = [await first(), await replaced(1)].sort();
+  for (const user of ['app', 'app.alternate'])
+    await ground.etcd.setPassword(await anyMember(ground), user, btoa('of the snapshot'));
+  await ground.moves();
+  await recoverQuorum();
+  await quiet();
+  expect([await working(), (await notesOf(ground))?.clusterID]).toEqual([
+    both,
+    (await ground.cluster()).status?.clusterID,
+  ]);
+  const owners = (await ground.others.get(secrets, seedAt)).metadata?.ownerReferences?.map(({ name }) => name);
+  expect(owners).toEqual(
+    expect.arrayContaining(((await ground.cluster()).status?.members ?? []).map(({ name }) => name)),
+  );
+}, 60_000);
+
+/** Kills the operator after each write of the change. `check` runs on what is left, and `end` after a new operator has finished. */
+async function killedAnywhere(check: () => Promise<void>, end: () => Promise<void>): Promise<void> {
+  const before = ground;
+  for (let n = 1, isStopped = true; isStopped; n += 1) {
+    ground = new Ground(before);
+    const killed = new Operator(ground, stopping(n, 'after'));
+    await untilQuiet(ground, killed);
+    ({ isStopped } = killed);
+    await check();
+    operator = new Operator(ground);
+    await end();
+    expect(ground.etcd.violations).toEqual([]);
+  }
+}
+
+async function expectGivenWorks(): Promise<void> {
+  if ((await grantOf(ground, key))?.given !== undefined)
+    expect(await working()).toContain((await loginOf(ground, key)).password);
+}
+
+test('killed anywhere, the operator finishes a new user, and calls nothing given too early', async () => {
+  await addUser(ground, key, spec);
+  await killedAnywhere(expectGivenWorks, async () => expect([await shown()]).toEqual(await working()));
+}, 60_000);
+
+test('killed anywhere, the operator leaves nothing of an EtcdUser that is deleted meanwhile', async () => {
+  await addUser(ground, key, spec);
+  await killedAnywhere(
+    async () => removeUser(ground, key),
+    () => quiet().then(async () => expect([await rightsIn(ground), await accountsIn(ground)]).toEqual([{}, []])),
+  );
+}, 60_000);
+
+test('killed anywhere in a replacement, the password in the Secret always works', async () => {
+  const old = await first();
+  await setStatus(ground, key, { replacements: 1 });
+  await killedAnywhere(
+    () => expectGivenWorks().then(async () => expect(await working()).toContain(old)),
+    async () => expect([old, await shown()].sort()).toEqual(await working()),
+  );
+}, 60_000);
+
+test('killed anywhere, the operator finishes a change of the name', async () => {
+  await first();
+  await editUser(ground, key, { name: 'new' });
+  await killedAnywhere(
+    async () => expect((await notesOf(ground))?.grants).toHaveLength(1),
+    () => quiet().then(async () => expect(await rightsIn(ground)).toEqual({ new: ['Read /x/'] })),
+  );
+}, 60_000);

@@ -1,0 +1,326 @@
+// EtcdUsers become users of etcd, and go again: the whole loop against fakes.
+import { beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { maxUserBytes, limitReached, mostAccounts, roleOf } from '../../../../../src/crd/helpers/accounts.ts';
+import { grantsKey } from '../../../../../src/crd/helpers/grants.ts';
+import { etcdUsers } from '../../../../../src/crd/kinds.ts';
+import { KubeError } from '../../../../../src/errors.ts';
+import { rangeOfPrefix, type AuthEntry } from '../../../../../src/etcd/auth.ts';
+import { configMaps, namespaces, pods } from '../../../../../src/kube/objects.ts';
+import { WatchedSizes } from '../../../../../src/kube/watched-sizes.ts';
+import {
+  accountsIn,
+  addUser,
+  delegatingCluster,
+  editUser,
+  grantOf,
+  notesAt,
+  notesOf,
+  removeUser,
+  rightsIn,
+  untilQuiet,
+  warningsOf,
+} from '../../../../support/loop/accounts.ts';
+import { edit } from '../../../../support/loop/lifecycle.ts';
+import { untilTrue } from '../../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { anyMember, byHand, passwordOf, putPassword } from '../../../../support/loop/users.ts';
+
+let start: Ground;
+let ground: Ground;
+let operator: Operator;
+
+beforeAll(async () => {
+  start = await delegatingCluster();
+});
+
+beforeEach(() => {
+  ground = new Ground(start);
+  operator = new Operator(ground);
+});
+
+const quiet = () => untilQuiet(ground, operator);
+const rights = () => quiet().then(() => rightsIn(ground));
+const reasons = async () => (await warningsOf(ground)).map(({ reason }) => reason);
+const reads = (...prefixes: string[]) => ({
+  permissions: prefixes.map((prefix) => ({ access: 'Read', prefix }) as const),
+});
+const ofTeam = { 'team-a_web': ['ReadWrite /apps/team-a/'] };
+const delegate = (prefix: string) => edit(ground, { auth: { delegations: [{ namespaces: ['team-*'], prefix }] } });
+
+async function tenant(): Promise<void> {
+  await addUser(ground, 'team-a/web');
+  expect(await rights()).toEqual(ofTeam);
+}
+
+async function roleNow(key: string): Promise<string> {
+  const grant = await grantOf(ground, key);
+  return grant === undefined ? '' : roleOf(grant);
+}
+
+describe('a new EtcdUser', () => {
+  test('is noted before etcd has anything of it, and the cluster stays Ready in each pass', async () => {
+    await addUser(ground, 'team-a/web');
+    await addUser(ground, 'prod/app', reads('/x/'));
+    const { history } = (await ground.cluster()).status ?? {};
+    expect(await rights()).toEqual({ ...ofTeam, app: ['Read /x/'] });
+    expect(operator.writes.find((write) => !write.includes('EtcdCluster'))).toBe('create ConfigMap');
+    expect(await grantOf(ground, 'team-a/web')).toMatchObject({ given: { generation: 1, replacements: 0 } });
+    expect((await ground.cluster()).status).toMatchObject({ history, plan: { kind: 'Settled' } });
+    expect(operator.errors).toEqual([]);
+  });
+
+  test.each([
+    ['outside of the delegation', 'team-a/web', reads('/apps/team-a/', '/apps/team-b/')],
+    ['in a namespace without a delegation', 'other/web', {}],
+    ['with the name root', 'prod/root', reads('/')],
+    ['of another cluster', 'team-a/web', { cluster: { ...at, name: 'other' } }],
+  ])('gets nothing, and no note, %s', async (_, key, spec) => {
+    await addUser(ground, key, spec);
+    expect(await rights()).toEqual({});
+    expect(await notesOf(ground)).toBeUndefined();
+  });
+
+  test('gets nothing in a namespace that is being deleted', async () => {
+    const metadata = { name: 'team-a', finalizers: ['example.com/hold'] };
+    const made = await ground.others.create(namespaces, { metadata });
+    await addUser(ground, 'team-a/web');
+    await ground.others.delete(namespaces, metadata, made.metadata?.uid ?? '');
+    expect(await rights()).toEqual({});
+    expect((await grantOf(ground, 'team-a/web'))?.given).toBeUndefined();
+  });
+
+  test('past the limit of its namespace gets no note, and others still get theirs', async () => {
+    for (let n = 0; n <= mostAccounts.inNamespace; n += 1)
+      await addUser(ground, `team-a/u${String(1000 + n)}`, reads('/apps/team-a/'));
+    await addUser(ground, 'team-b/web');
+    await operator.pass();
+    const { grants = [] } = (await notesOf(ground)) ?? {};
+    expect(grants).toHaveLength(mostAccounts.inNamespace + 1);
+    expect([limitReached(grants, 'team-a'), limitReached(grants, 'team-b')]).toEqual(['inNamespace', undefined]);
+  });
+});
+
+describe('a name', () => {
+  const handMade: AuthEntry = { kind: 'User', user: 'app' };
+
+  test.each([
+    ['etcd has', 'app', () => byHand(ground, handMade), {}],
+    [
+      'etcd has as the second name',
+      'app.alternate',
+      () => byHand(ground, { kind: 'User', user: 'app.alternate' }),
+      { login: 'Password' },
+    ],
+    ['auth.users has', 'app', () => edit(ground, { auth: { users: [{ name: 'app', certificate: true }] } }), {}],
+  ] as const)('that %s is taken, and an edit heals it', async (_, taken, prepare, spec) => {
+    await prepare();
+    await addUser(ground, 'prod/app', { ...reads('/x/'), ...spec });
+    const before = await rights();
+    expect(Object.values(before).flat()).toEqual([]);
+    expect(await grantOf(ground, 'prod/app')).toMatchObject({ taken });
+    await editUser(ground, 'prod/app', { name: 'free' });
+    expect(await rights()).toEqual({ ...before, free: ['Read /x/'] });
+    removeUser(ground, 'prod/app');
+    expect(await rights()).toEqual(before);
+  });
+
+  test.each(['client', 'server', 'peer'])('in a certificate of the cluster gets no user: %s', async (name) => {
+    await addUser(ground, 'prod/app', { ...reads('/x/'), name });
+    expect([await rights(), await accountsIn(ground)]).toEqual([{}, []]);
+  });
+
+  test('belongs to the older EtcdUser, and then to the younger one', async () => {
+    await addUser(ground, 'prod/old', { name: 'app', ...reads('/old/') });
+    ground.now += 1000;
+    await addUser(ground, 'prod/new', { name: 'app', ...reads('/new/') });
+    expect(await rights()).toEqual({ app: ['Read /old/'] });
+    expect(await grantOf(ground, 'prod/new')).toMatchObject({ taken: 'app' });
+    removeUser(ground, 'prod/old');
+    expect(await rights()).toEqual({ app: ['Read /new/'] });
+  });
+
+  test('of an EtcdUser gets neither a role nor a password from auth.users', async () => {
+    await addUser(ground, 'prod/app', reads('/x/'));
+    await quiet();
+    await putPassword(ground, 'secret');
+    await edit(ground, {
+      auth: { users: [{ name: 'app', roles: ['root'], passwordSecret: { name: 'login', key: 'password' } }] },
+    });
+    expect(await rights()).toEqual({ app: ['Read /x/'] });
+    expect([await passwordOf(ground, 'app'), await reasons()]).toEqual([undefined, ['UserNameTaken']]);
+    removeUser(ground, 'prod/app');
+    expect(await rights()).toEqual({ app: ['root'] });
+    expect([await passwordOf(ground, 'app'), await reasons()]).toEqual(['secret', []]);
+  });
+});
+
+describe('the user goes', () => {
+  test.each<[string, () => unknown]>([
+    ['with its EtcdUser', () => removeUser(ground, 'team-a/web')],
+    ['when the EtcdUser names another cluster', () => editUser(ground, 'team-a/web', { cluster: { name: 'other' } })],
+    ['with its delegation', () => edit(ground, { auth: { delegations: null } })],
+  ])('%s, also while the operator was down', async (_, happen) => {
+    await tenant();
+    await happen();
+    operator = new Operator(ground);
+    expect(await rights()).toEqual({});
+    expect([await accountsIn(ground), (await notesOf(ground))?.grants]).toEqual([[], []]);
+  });
+
+  test.each<[string, () => unknown]>([
+    ['deleted', () => ground.others.remove(configMaps, notesAt)],
+    ['no JSON', () => ground.others.patch(configMaps, notesAt, { data: { [grantsKey]: '{' } })],
+    [
+      'other JSON',
+      () => ground.others.patch(configMaps, notesAt, { data: { [grantsKey]: '{"clusterID":"","grants":[null]}' } }),
+    ],
+  ])('also if the notes are %s, and the others stay', async (_, damage) => {
+    await tenant();
+    await addUser(ground, 'team-b/web');
+    await quiet();
+    await damage();
+    removeUser(ground, 'team-b/web');
+    operator = new Operator(ground);
+    expect(await rights()).toEqual(ofTeam);
+    expect((await grantOf(ground, 'team-a/web'))?.given).toBeDefined();
+  });
+
+  test('if a snapshot of any cluster has brought it, and a new EtcdUser gets its name', async () => {
+    const role = roleOf({ namespace: 'elsewhere', uid: 'former', login: 'Certificate', user: 'app' });
+    const wide: AuthEntry = { kind: 'Permission', role, access: 'ReadWrite', ...rangeOfPrefix('') };
+    await byHand(
+      ground,
+      { kind: 'Role', role },
+      wide,
+      { kind: 'User', user: 'app' },
+      { kind: 'UserRole', user: 'app', role },
+    );
+    const other = new Ground(ground);
+    await untilQuiet(other, new Operator(other));
+    expect([await rightsIn(other), await notesOf(other)]).toEqual([{}, undefined]);
+    await addUser(ground, 'prod/app', reads('/x/'));
+    expect(await rights()).toEqual({ app: ['Read /x/'] });
+  });
+
+  test('while the spec is invalid, and another rule is stalled', async () => {
+    await tenant();
+    await edit(ground, { version: '9.9.9' });
+    removeUser(ground, 'team-a/web');
+    expect(await rights()).toEqual({});
+    expect((await ground.cluster()).status?.plan?.kind).toBe('Stalled');
+  });
+
+  test('while Kubernetes refuses the act of another rule again and again', async () => {
+    await tenant();
+    ground.kube.forbid('create', 'PersistentVolumeClaim');
+    await ground.resize(5);
+    removeUser(ground, 'team-a/web');
+    await untilTrue(ground, operator, async () => (await accountsIn(ground)).length === 0);
+    expect((await ground.cluster()).status?.plan?.kind).toBe('Act');
+  });
+
+  test('while Kubernetes refuses the notes, which is only a warning', async () => {
+    await tenant();
+    ground.kube.forbid('apply', 'ConfigMap');
+    await addUser(ground, 'team-b/web');
+    await quiet();
+    removeUser(ground, 'team-a/web');
+    expect([await rights(), await reasons(), operator.errors]).toEqual([{}, ['UsersNotUpdated'], []]);
+    expect((await ground.cluster()).status?.phase).toBe('Healthy');
+  });
+});
+
+describe('the permissions', () => {
+  test('follow the EtcdUser and the delegation', async () => {
+    await tenant();
+    await delegate('/apps/{namespace}/inner/');
+    expect(await rights()).toEqual({ 'team-a_web': ['ReadWrite /apps/team-a/inner/'] });
+    await editUser(ground, 'team-a/web', reads('/apps/team-a/inner/'));
+    expect(await rights()).toEqual({ 'team-a_web': ['Read /apps/team-a/inner/'] });
+    await delegate('/other/');
+    expect(await rights()).toEqual({});
+  });
+
+  test('of a refused EtcdUser only shrink', async () => {
+    await addUser(ground, 'team-a/web', reads('/apps/team-a/1/', '/apps/team-a/2/'));
+    await quiet();
+    await editUser(ground, 'team-a/web', reads('/apps/team-a/1/x/', '/apps/team-a/3/', '/outside/'));
+    expect(await rights()).toEqual({ 'team-a_web': ['Read /apps/team-a/1/x/'] });
+    expect((await grantOf(ground, 'team-a/web'))?.given?.generation).toBe(1);
+  });
+
+  test('that somebody adds by hand go within minutes, and so does the role root', async () => {
+    await tenant();
+    const { user = '' } = (await grantOf(ground, 'team-a/web')) ?? {};
+    const role = await roleNow('team-a/web');
+    await byHand(
+      ground,
+      { kind: 'Permission', role, access: 'Read', ...rangeOfPrefix('') },
+      { kind: 'UserRole', user, role: 'root' },
+    );
+    ground.now += 300_000;
+    expect(await rights()).toEqual(ofTeam);
+  });
+});
+
+describe('an EtcdUser that the operator cannot see', () => {
+  const sizes = new WatchedSizes();
+  sizes.note(etcdUsers, { namespace: 'team-a', name: 'large' }, maxUserBytes + 1);
+  test.each<[string, () => unknown]>([
+    ['a list is forbidden', () => ground.kube.forbid('list', 'EtcdUser')],
+    [
+      'its namespace is not watched',
+      () => (operator = new Operator(ground, undefined, { namespaces: [at.namespace] })),
+    ],
+    ['its namespace has too large EtcdUsers', () => (operator = new Operator(ground, undefined, { sizes }))],
+  ])('stays if %s, within its delegation', async (_, blind) => {
+    await tenant();
+    blind();
+    expect([await rights(), await reasons()]).toEqual([ofTeam, ['UsersNotUpdated']]);
+    await delegate('/apps/{namespace}/inner/');
+    expect(await rights()).toEqual({ 'team-a_web': ['ReadWrite /apps/team-a/inner/'] });
+    await edit(ground, { auth: { delegations: null } });
+    expect([await rights(), await reasons()]).toEqual([{}, []]);
+  });
+
+  test('stays if a list fails once', async () => {
+    await tenant();
+    const before = operator.writes.length;
+    ground.kube.fail({ verb: 'list', kind: 'EtcdUser', error: new KubeError('Unavailable', 'no answer') });
+    await quiet();
+    expect(operator.writes.slice(before).filter((write) => !write.includes('EtcdCluster'))).toEqual([]);
+  });
+});
+
+test.each([
+  ['paused', { paused: true }, { paused: false }],
+  ['hibernated', { size: 0 }, { size: 3 }],
+])('while the cluster is %s, its status names who still has access, the deleted first', async (_, stop, go) => {
+  await tenant();
+  await addUser(ground, 'team-b/web');
+  await quiet();
+  await edit(ground, stop);
+  await untilTrue(
+    ground,
+    operator,
+    async () => 'paused' in stop || (await ground.others.list(pods, at)).items.length === 0,
+  );
+  removeUser(ground, 'team-b/web');
+  await quiet();
+  expect(await warningsOf(ground)).toMatchObject([
+    { reason: 'UsersKeepAccess', message: expect.stringMatching(/team-b\/web.*team-a\/web/) },
+  ]);
+  await edit(ground, go);
+  await untilTrue(ground, operator, async () => (await notesOf(ground))?.grants.length === 1);
+  expect(await rightsIn(ground)).toEqual(ofTeam);
+});
+
+test('nothing is given while authentication is off', async () => {
+  await tenant();
+  await ground.etcd.changeAuthentication(await anyMember(ground), { kind: 'Enabled' }, false);
+  await putPassword(ground, '');
+  await edit(ground, { auth: { rootPasswordSecret: { name: 'login', key: 'password' } } });
+  await addUser(ground, 'team-b/web');
+  expect(await rights()).toEqual(ofTeam);
+  expect((await notesOf(ground))?.grants.map(({ given }) => given)).toEqual([undefined, undefined]);
+});

@@ -1,0 +1,37 @@
+// The operator checks new images before any member stops: the loop against fakes, with an image that cannot be pulled, or has another version.
+import { expect, test } from '@jest/globals';
+import { edit, identityOf, isSettled, settled } from '../../../../support/loop/lifecycle.ts';
+import { untilTrue } from '../../../../support/loop/loop-end.ts';
+import { Ground, Operator } from '../../../../support/loop/loop.ts';
+import { checked, wanted } from '../../../../support/loop/walks.ts';
+
+const newest = 'gcr.io/etcd-development/etcd:v3.7.3';
+
+const bad = [
+  ['contains another version than its tag', { says: '3.6.1' }, '3.6.1)'],
+  ['cannot be pulled', { reason: 'ErrImagePull', message: 'no such tag' }, 'no such tag'],
+] as const;
+
+test.each(bad.flatMap((each) => [3, 1].map((size) => [...each, size] as const)))(
+  'an upgrade does not start if its last image %s: %#',
+  async (_, image, words, size) => {
+    const ground = new Ground();
+    await settled(ground, { size, version: '3.5.35' });
+    const before = await identityOf(ground);
+    ground.kubelet.images.is(newest, image);
+    await edit(ground, { version: '3.7.3' });
+    const operator = new Operator(ground);
+    await untilTrue(ground, operator, async () => {
+      const { status } = await ground.cluster();
+      return status?.plan?.reason === 'RolloutStalled' && status.plan.message.includes(words);
+    });
+    const { status } = await ground.cluster();
+    expect(status?.members?.map(({ version, healthy }) => healthy && version)).toEqual(
+      Array.from({ length: size }, () => '3.5.35'),
+    );
+    expect((await identityOf(ground)).claims).toEqual(before.claims);
+    await edit(ground, { version: '3.6.16' });
+    await untilTrue(ground, operator, async () => (await isSettled(ground)) && (await wanted(ground)) === '3.6.16');
+    await checked(ground, { title: '', size, from: '3.5.35', to: '3.6.16' }, 'with another');
+  },
+);

@@ -1,0 +1,43 @@
+// A new member copies a large database for longer than `recovery.replaceAfter`: the whole loop against fakes.
+import { expect, jest, test } from '@jest/globals';
+import { EtcdError } from '../../../../../src/errors.ts';
+import { edit, settled } from '../../../../support/loop/lifecycle.ts';
+import { expectWhole, untilSettled } from '../../../../support/loop/loop-end.ts';
+import { Ground, Operator } from '../../../../support/loop/loop.ts';
+
+/** As real etcd: until a learner has applied the raft snapshot of the leader, it has no data and answers no client. */
+function copySlowly(ground: Ground, copyMs: number): void {
+  const { etcd } = ground;
+  const since = new Map<string, number>();
+  const isCopying = (host: string): boolean => ground.now - (since.get(host) ?? -Infinity) < copyMs;
+  const [progress, status] = [etcd.progress, etcd.status.bind(etcd)];
+  jest.spyOn(etcd, 'progress').mockImplementation(async (at) => {
+    if (!since.has(at.host)) since.set(at.host, ground.now);
+    return isCopying(at.host) ? { applied: 0, isWaiting: false, isCopying: true } : progress(at);
+  });
+  jest.spyOn(etcd, 'status').mockImplementation(async (at) => {
+    if (isCopying(at.host)) throw new EtcdError('DeadlineExceeded', 'no answer in time');
+    return status(at);
+  });
+}
+
+test('the learner stays until it has the data', async () => {
+  const ground = new Ground();
+  await settled(ground, { size: 1 });
+  copySlowly(ground, 400_000);
+  await edit(ground, { size: 3 });
+  const operator = new Operator(ground);
+  const told = new Set<string>();
+  const isWhole = async (): Promise<boolean> => {
+    const { status } = await ground.cluster();
+    told.add(status?.plan?.reason ?? '');
+    return status?.size === 3;
+  };
+  for (let pass = 0; pass < 900 && !(await isWhole()); pass += 1) {
+    await operator.pass();
+    await ground.moves();
+  }
+  expect([...told]).not.toContain('RemovingLearner');
+  await untilSettled(ground, operator);
+  await expectWhole(ground, 3);
+});

@@ -1,0 +1,72 @@
+// One of our clusters is the source of a switch: the loop against fakes. The alarm CORRUPT with the role is a fence, and without it corruption.
+import { expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../../../src/crd/kinds.ts';
+import { annotations } from '../../../../../src/crd/labels.ts';
+import { EtcdError } from '../../../../../src/errors.ts';
+import { fenceRoles } from '../../../../../src/etcd/auth.ts';
+import { pods } from '../../../../../src/kube/objects.ts';
+import { all, edit, settled } from '../../../../support/loop/lifecycle.ts';
+import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+
+async function source(has: { role: boolean; alarm: boolean; names?: bigint }): Promise<Ground> {
+  const ground = new Ground();
+  await settled(ground, { size: 3 });
+  const [host = ''] = ground.etcd.truth().serving;
+  const role = { kind: 'Role', role: `${fenceRoles}beef` } as const;
+  if (has.role) await ground.etcd.changeAuthentication({ host, serverName: host }, role, true);
+  if (has.alarm) ground.etcd.raiseAlarm(host, { type: 'CORRUPT', memberID: has.names ?? 0xbeefn });
+  return ground;
+}
+
+async function afterAWhile(ground: Ground, operator = new Operator(ground)) {
+  for (let passes = 0; passes < 12; passes += 1) {
+    await ground.moves();
+    await operator.pass();
+  }
+  const { plan, alarms, conditions } = (await ground.cluster()).status ?? {};
+  const available = conditions?.find(({ type }) => type === 'Available')?.reason;
+  return { reason: plan?.reason, message: plan?.message, alarms, available, pods: (await all(ground, pods)).length };
+}
+
+const fence = { role: true, alarm: true };
+
+test.each([false, true])('the operator never ends a fence, and says who takes over (paused: %s)', async (paused) => {
+  const ground = await source(fence);
+  await edit(ground, { paused });
+  const message = expect.stringContaining('beef');
+  const said = { reason: 'Replaced', message, alarms: ['CORRUPT (beef)'], available: 'Replaced' };
+  expect(await afterAWhile(ground)).toMatchObject(said);
+});
+
+test.each([
+  ['the alarm alone is corruption, and ends where all members have the same data', { role: false, alarm: true }],
+  ['an alarm that names another ID than the role is corruption', { role: true, alarm: true, names: 7n }],
+  ['the role alone stops nothing', { role: true, alarm: false }],
+])('%s', async (_, has) => {
+  expect(await afterAWhile(await source(has))).toMatchObject({ reason: 'Settled', alarms: undefined });
+});
+
+test('the alarm stays while etcd does not list its roles', async () => {
+  const ground = await source(fence);
+  Object.assign(ground.etcd, { authentication: () => Promise.reject(new EtcdError('Unavailable', 'no answer')) });
+  expect(await afterAWhile(ground)).toMatchObject({ reason: 'ComparingData', alarms: ['CORRUPT (beef)'] });
+});
+
+test('size 0 stops the members of a fenced cluster, and leaves the fence', async () => {
+  const ground = await source(fence);
+  const operator = new Operator(ground);
+  await edit(ground, { size: 0 });
+  expect(await afterAWhile(ground, operator)).toMatchObject({ pods: 0 });
+  expect(operator.writes).not.toContain('disarm');
+});
+
+test.each([
+  ['starts no member again', (id: string) => id, { reason: 'Replaced', pods: 0 }],
+  ['counts only for the data that it names', () => 'abc', { pods: 3 }],
+])('the annotation of a takeover %s', async (_, idOf, said) => {
+  const ground = await source({ role: false, alarm: false });
+  const note = `${idOf((await ground.cluster()).status?.clusterID ?? '')}/beef/next`;
+  await ground.others.patch(etcdClusters, at, { metadata: { annotations: { [annotations.replacedBy]: note } } });
+  await ground.deletePods();
+  expect(await afterAWhile(ground)).toMatchObject(said);
+});

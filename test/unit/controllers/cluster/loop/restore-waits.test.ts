@@ -1,0 +1,191 @@
+// A restore that is applied together with its snapshot waits for it. It is Stalled only when a person must act.
+import { describe, expect, test } from '@jest/globals';
+import type { EtcdSnapshotStatus } from '../../../../../src/crd/schema/etcdsnapshot.ts';
+import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../../../../src/crd/kinds.ts';
+import { labels } from '../../../../../src/crd/labels.ts';
+import type { Restore } from '../../../../../src/crd/schema/restore.ts';
+import type { Condition } from '../../../../../src/crd/schema/status.ts';
+import { claims, pods } from '../../../../../src/kube/objects.ts';
+import { found } from '../../../../support/builders/from-snapshot.ts';
+import { settled } from '../../../../support/loop/lifecycle.ts';
+import { untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { ask, both, isDone, operationOf, Operations } from '../../../../support/loop/operations.ts';
+import { addOperator } from '../../../../support/loop/restored.ts';
+import { scheduleSpec } from '../../../../support/loop/schedules.ts';
+import { snapshotSpec } from '../../../../support/loop/snapshots.ts';
+import { faultsOf } from '../../../../support/wording.ts';
+import { exampleSpec } from '../desired/example.ts';
+
+const byName: Restore = { source: 'Snapshot', snapshotName: 'first' };
+const bySchedule: Restore = { source: 'Schedule', scheduleName: 'nightly' };
+const time = '2026-01-01T00:00:00Z';
+const is = (type: string, status: 'True' | 'False', reason: string): Condition => ({
+  type,
+  status,
+  reason,
+  message: '',
+  lastTransitionTime: time,
+});
+
+type Status = Partial<EtcdSnapshotStatus>;
+const taking: Status = { conditions: [is('Ready', 'False', 'TakingSnapshot')] };
+const retrying = (reason: string): Status => ({ ...taking, lastFailure: { attempt: 1, reason, message: 'No.', time } });
+const { manifest = '' } = found.location;
+const complete: Status = { result: 'Succeeded', location: { ...found.location, manifest } };
+
+async function createSnapshot(ground: Ground, status: Status, clusterName = 'old'): Promise<void> {
+  const metadata = { ...at, name: 'first', labels: { [labels.schedule]: 'nightly' } };
+  await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec({ clusterName }) });
+  await report(ground, status);
+}
+
+const report = (ground: Ground, status: Status) => {
+  const patch = { metadata: {}, status };
+  return ground.others.patch(etcdSnapshots, { ...at, name: 'first' }, patch, 'status');
+};
+
+async function createSchedule(ground: Ground, reason: string, clusterName: string): Promise<void> {
+  const metadata = { ...at, name: 'nightly' };
+  await ground.others.create(etcdSnapshotSchedules, { metadata, spec: scheduleSpec({ clusterName }) });
+  const patch = { metadata: {}, status: { conditions: [is('Ready', 'True', reason)] } };
+  await ground.others.patch(etcdSnapshotSchedules, metadata, patch, 'status');
+}
+
+const isStalled = (conditions: readonly Condition[] = []): boolean =>
+  conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');
+
+/** The kind and the reason of the plan, these minutes later. */
+async function planAfter(ground: Ground, controller: { readonly pass: () => Promise<void> }, minutes: number) {
+  ground.now += minutes * 60_000;
+  for (let pass = 0; pass < 6; pass += 1) await controller.pass();
+  const { plan, conditions } = (await ground.cluster()).status ?? {};
+  expect([isStalled(conditions), faultsOf(plan)]).toEqual([plan?.kind === 'Stalled', []]);
+  return `${plan?.kind ?? ''} ${plan?.reason ?? ''}`;
+}
+
+describe('a new cluster', () => {
+  async function created(restore: Restore): Promise<Ground> {
+    const ground = new Ground();
+    await addOperator(ground);
+    await ground.others.create(etcdClusters, {
+      metadata: { ...at },
+      spec: exampleSpec({ size: 1, bootstrap: { restore } }),
+    });
+    return ground;
+  }
+
+  test.each([byName, bySchedule])('waits for a $source that comes later, and starts with it', async (restore) => {
+    const ground = await created(restore);
+    const operator = new Operator(ground);
+    expect(await planAfter(ground, operator, 4)).toBe('Wait SnapshotNotFound');
+    await createSnapshot(ground, taking);
+    expect(await planAfter(ground, operator, 30)).toBe('Wait WaitingForSource');
+    expect((await ground.others.list(claims, {})).items).toEqual([]);
+    await report(ground, complete);
+    await untilSettled(ground, operator);
+    expect((await ground.cluster()).status?.bootstrap?.restoredSnapshot).toBe(manifest);
+  });
+
+  test.each<[string, Status | undefined, string, string?]>([
+    ['never comes', undefined, 'Stalled SnapshotNotFound'],
+    ['has no status yet', {}, 'Wait WaitingForSource'],
+    ['waits for its own cluster', { conditions: [is('Ready', 'False', 'ClusterNotFound')] }, 'Wait WaitingForSource'],
+    ['waits for a store that is down', retrying('StoreUnreachable'), 'Wait WaitingForSource'],
+    ['is refused by its store', retrying('StoreRefused'), 'Stalled RestoreFailed'],
+    ['has failed', { result: 'Failed', message: 'No.' }, 'Stalled RestoreFailed'],
+    ['is to be taken of this very cluster', taking, 'Stalled RestoreFailed', at.name],
+  ])('whose snapshot %s', async (_, status, says, clusterName = 'old') => {
+    const ground = await created(byName);
+    if (status !== undefined) await createSnapshot(ground, status, clusterName);
+    expect(await planAfter(ground, new Operator(ground), 6)).toBe(says);
+  });
+
+  test('waits until the newest snapshot of its schedule has found its data again', async () => {
+    const ground = await created(bySchedule);
+    const older = { ...at, name: 'earlier', labels: { [labels.schedule]: 'nightly' } };
+    await ground.others.create(etcdSnapshots, { metadata: older, spec: snapshotSpec() });
+    const patch = { metadata: {}, status: complete };
+    await ground.others.patch(etcdSnapshots, older, patch, 'status');
+    const conditions = [is('Ready', 'False', 'FindingSnapshot'), is('Complete', 'False', 'CameBack')];
+    await createSnapshot(ground, { conditions }, at.name);
+    const operator = new Operator(ground);
+    expect(await planAfter(ground, operator, 6)).toBe('Wait WaitingForSource');
+    await report(ground, { result: 'Failed' });
+    await untilSettled(ground, operator);
+  });
+
+  /** A run of the schedule with data from this time, whose EtcdSnapshot is created now. */
+  async function createRun(ground: Ground, name: string, startTime: string): Promise<void> {
+    const metadata = { ...at, name, labels: { [labels.schedule]: 'nightly' } };
+    await ground.others.create(etcdSnapshots, { metadata, spec: snapshotSpec() });
+    const location = { ...found.location, manifest: name };
+    const patch = { metadata: {}, status: { ...complete, location, startTime, completionTime: startTime } };
+    await ground.others.patch(etcdSnapshots, metadata, patch, 'status');
+  }
+
+  test('waits while a tool brings the snapshots of its schedule back, the oldest first', async () => {
+    const ground = await created(bySchedule);
+    const operator = new Operator(ground);
+    for (const day of ['28', '29', '30']) {
+      await createRun(ground, `nightly-202512${day}-0200`, `2025-12-${day}T02:00:00Z`);
+      expect(await planAfter(ground, operator, 0.9)).toBe('Wait WaitingForSource');
+    }
+    const restoring = async () => JSON.stringify((await ground.others.list(pods, { namespace: at.namespace })).items);
+    await untilTrue(ground, operator, async () => (await restoring()).includes('nightly-'));
+    expect(await restoring()).toContain('nightly-20251230-0200');
+  });
+
+  test('does not wait after a snapshot that its schedule has just taken', async () => {
+    const ground = await created(bySchedule);
+    await createRun(ground, 'nightly-20260101-0000', time);
+    await planAfter(ground, new Operator(ground), 0);
+    expect((await ground.others.list(claims, {})).items).toHaveLength(1);
+  });
+
+  test.each([
+    ['Scheduled', 'Wait WaitingForSource'],
+    ['Suspended', 'Stalled SnapshotNotFound'],
+  ])('whose schedule is %s, and has no snapshot yet', async (reason, says) => {
+    const ground = await created(bySchedule);
+    await createSchedule(ground, reason, 'old');
+    expect(await planAfter(ground, new Operator(ground), 60)).toBe(says);
+  });
+});
+
+describe('a restore in place', () => {
+  async function asked(restore = byName) {
+    const ground = new Ground();
+    await addOperator(ground);
+    await settled(ground, { size: 1 });
+    ground.now += 3_600_000;
+    const clusterID = (await ground.cluster()).status?.clusterID ?? '';
+    await ask(ground, 'back', { type: 'Restore', clusterID, restore });
+    const all = both(new Operator(ground), new Operations(ground));
+    const after = async (minutes: number) => [
+      await planAfter(ground, all, minutes),
+      isStalled((await operationOf(ground, 'back'))?.status?.conditions),
+    ];
+    return { ground, all, after };
+  }
+
+  test('waits for a snapshot that comes later', async () => {
+    const { ground, all, after } = await asked();
+    expect(await after(4)).toEqual(['Wait SnapshotNotFound', false]);
+    await createSnapshot(ground, taking, at.name);
+    expect(await after(30)).toEqual(['Wait WaitingForSource', false]);
+    await report(ground, complete);
+    await untilTrue(ground, all, () => isDone(ground, 'back'));
+  });
+
+  test('needs a person if it would go back to a later run of its own schedule', async () => {
+    const { ground, after } = await asked(bySchedule);
+    await createSchedule(ground, 'Scheduled', at.name);
+    expect(await after(6)).toEqual(['Stalled SnapshotNotFound', true]);
+  });
+
+  test('needs a person if the snapshot never comes', async () => {
+    const { after } = await asked();
+    expect(await after(6)).toEqual(['Stalled SnapshotNotFound', true]);
+  });
+});

@@ -1,0 +1,109 @@
+// A new cluster starts with a snapshot: the whole loop against fakes. Whatever interrupts the operator, the cluster has the data of the snapshot.
+import { expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../../../src/crd/kinds.ts';
+import type { Restore } from '../../../../../src/crd/schema/restore.ts';
+import { claims } from '../../../../../src/kube/objects.ts';
+import { exampleSpec } from '../desired/example.ts';
+import { inSnapshot } from '../../../../support/fakes/restore.ts';
+import { found, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
+import { leaving } from '../../../../support/loop/left.ts';
+import { expectWhole, untilSettled, untilTrue } from '../../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+import { addOperator, addSnapshot, failFetching } from '../../../../support/loop/restored.ts';
+import { shareOf } from '../../../../support/share.ts';
+import { textOf } from '../../../../support/wording.ts';
+
+async function begin(restore: Restore = fromSnapshot, size = 3): Promise<Ground> {
+  const ground = new Ground();
+  await addOperator(ground);
+  await addSnapshot(ground);
+  await ground.others.create(etcdClusters, {
+    metadata: { ...at },
+    spec: exampleSpec({ size, bootstrap: { restore } }),
+  });
+  return ground;
+}
+
+async function expectRestored(ground: Ground, size: number, when = ''): Promise<void> {
+  await expectWhole(ground, size, when);
+  const { status } = await ground.cluster();
+  expect(status?.bootstrap).toMatchObject({ restore: fromSnapshot, restoredSnapshot: found.location.manifest });
+  for (const { name } of status?.members ?? []) {
+    const { log } = await ground.kubelet.diskOf(name);
+    expect({ when, name, log }).toEqual({ when, name, log: expect.arrayContaining([...inSnapshot]) });
+  }
+}
+
+const planOf = async (ground: Ground) => (await ground.cluster()).status?.plan;
+const slowMachine = 60_000;
+
+test.each([1, 3])('a cluster of %s members has the data of the snapshot', async (size) => {
+  const ground = await begin(fromSnapshot, size);
+  const operator = new Operator(ground);
+  await untilSettled(ground, operator);
+  await expectRestored(ground, size);
+  expect(operator.errors).toEqual([]);
+});
+
+test.each(['before', 'after'] as const)(
+  'also if the operator is stopped %s any write, and another one continues',
+  async (when) => {
+    const whole = await begin();
+    const { operator, left } = leaving(whole, when);
+    await untilSettled(whole, operator);
+    for (const { ground, at: write } of shareOf(left)) {
+      await untilSettled(ground, new Operator(ground));
+      await expectRestored(ground, 3, `stopped ${when} write ${write}`);
+    }
+  },
+  slowMachine,
+);
+
+test('nothing starts without the snapshot, and an edit corrects its name', async () => {
+  const ground = await begin({ source: 'Snapshot', snapshotName: 'nightyl' });
+  const operator = new Operator(ground);
+  await untilTrue(ground, operator, async () => (await planOf(ground))?.reason === 'SnapshotNotFound');
+  for (let pass = 0; pass < 5; pass += 1) await operator.pass();
+  expect((await ground.others.list(claims, {})).items).toEqual([]);
+  const edit = { metadata: {}, spec: { bootstrap: { restore: fromSnapshot } } };
+  await ground.others.patch(etcdClusters, at, edit);
+  await untilSettled(ground, operator);
+  await expectRestored(ground, 3);
+});
+
+test('a restore that fails is repeated, and no member starts before', async () => {
+  const ground = await begin();
+  const operator = new Operator(ground);
+  const message = 'No identity of the Secret opens the snapshot.';
+  await failFetching(ground, operator, 'DecryptionFailed', message);
+  expect((await planOf(ground))?.message).toContain('No identity of the Secret opens the snapshot');
+  ground.kubelet.brokenRestore = undefined;
+  await untilSettled(ground, operator);
+  await expectRestored(ground, 3);
+});
+
+test('a person names the snapshot, if the store has those of two etcd clusters', async () => {
+  const ground = await begin();
+  const operator = new Operator(ground);
+  const message = 'The newest snapshot has revision 1.';
+  await failFetching(ground, operator, 'SnapshotUnclear', message);
+  expect((await planOf(ground))?.action).toContain('set `location.manifest`');
+});
+
+test('the last error stays in the status while the restore is tried again', async () => {
+  const ground = await begin();
+  const operator = new Operator(ground);
+  await failFetching(ground, operator, 'StoreRefused', 'The key has ended.');
+  ground.kubelet.brokenRestore = { phase: 'Pending' };
+  ground.now += 60_000;
+  for (let pass = 0; pass < 6; pass += 1) {
+    await operator.pass();
+    await ground.moves();
+    expect(textOf(await planOf(ground))).toContain('The key has ended');
+  }
+  expect(await planOf(ground)).toMatchObject({ kind: 'Wait', reason: 'RestoringSnapshot' });
+  const spec = { bootstrap: { restore: { ...fromSnapshot, revisionJump: 5 } } };
+  await ground.others.patch(etcdClusters, at, { metadata: {}, spec });
+  await operator.pass();
+  expect(textOf(await planOf(ground))).not.toContain('The key has ended');
+});

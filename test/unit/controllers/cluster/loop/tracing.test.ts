@@ -1,0 +1,79 @@
+// `etcd.tracing` in the whole loop against fakes.
+import { expect, test } from '@jest/globals';
+import { configMaps, pods, secrets } from '../../../../../src/kube/objects.ts';
+import { root } from '../../../../support/builders/company.ts';
+import { all, edit, settled, uidsOf } from '../../../../support/loop/lifecycle.ts';
+import { untilSettled } from '../../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../../support/loop/loop.ts';
+
+const tracing = { endpoint: 'collector:4317', samplingRatePerMillion: 5 };
+
+async function edited(ground: Ground, spec: object): Promise<void> {
+  await edit(ground, spec);
+  await untilSettled(ground, new Operator(ground));
+}
+
+async function traced(version: string, more: object = {}): Promise<Ground> {
+  const ground = new Ground();
+  await settled(ground, { size: 3, version });
+  await edited(ground, { etcd: { tracing: { ...tracing, ...more } } });
+  return ground;
+}
+
+const ticketsOf = async (ground: Ground) =>
+  (await all(ground, configMaps)).flatMap(({ data }) => (data?.['ETCD_INITIAL_CLUSTER'] === undefined ? [] : [data]));
+
+test('each member traces under its own name, and with the names of its version after an upgrade', async () => {
+  const ground = await traced('3.5.35');
+  const names = (await all(ground, pods)).map(({ metadata }) => metadata?.name);
+  const expected = (prefix: string) =>
+    names.map((name) => ({
+      [`${prefix}ENABLE_DISTRIBUTED_TRACING`]: 'true',
+      [`${prefix}DISTRIBUTED_TRACING_ADDRESS`]: 'collector:4317',
+      [`${prefix}DISTRIBUTED_TRACING_SAMPLING_RATE`]: '5',
+      [`${prefix}DISTRIBUTED_TRACING_SERVICE_NAME`]: at.name,
+      [`${prefix}DISTRIBUTED_TRACING_INSTANCE_ID`]: name,
+    }));
+  expect(await ticketsOf(ground)).toMatchObject(expected('ETCD_EXPERIMENTAL_'));
+  await edited(ground, { version: '3.6.16' });
+  expect(await ticketsOf(ground)).toMatchObject(expected('ETCD_'));
+  expect(JSON.stringify(await ticketsOf(ground))).not.toContain('EXPERIMENTAL');
+});
+
+test.each([{ samplingRatePerMillion: 6 }, null])('the change %j restarts each member', async (change) => {
+  const ground = await traced('3.6.16');
+  const before = await uidsOf(ground, pods);
+  await edited(ground, { etcd: { tracing: change } });
+  expect((await uidsOf(ground, pods)).filter((uid) => before.includes(uid))).toEqual([]);
+  expect(JSON.stringify(await ticketsOf(ground)).includes('TRACING')).toBe(change !== null);
+});
+
+test('members of 3.4 get no flag, and the status says so', async () => {
+  const ground = await traced('3.4.45');
+  expect(JSON.stringify(await ticketsOf(ground))).not.toContain('TRACING');
+  const { conditions } = (await ground.cluster()).status ?? {};
+  expect(conditions?.find(({ type }) => type === 'UpToDate')?.message).toContain('etcd.tracing');
+});
+
+test('members start without the CA of the collector, and the status warns until the Secret has it', async () => {
+  const ground = await traced('3.6.16', { caSecret: 'ca' });
+  const [pod] = await all(ground, pods);
+  const has = (item: object) => expect.arrayContaining([expect.objectContaining(item)]);
+  expect(pod?.spec).toMatchObject({
+    volumes: has({ name: 'collector-ca', secret: expect.objectContaining({ secretName: 'ca', optional: true }) }),
+    containers: has({
+      volumeMounts: has({ name: 'collector-ca', mountPath: '/etc/etcd/collector' }),
+      env: has({ name: 'OTEL_EXPORTER_OTLP_CERTIFICATE', value: '/etc/etcd/collector/ca.crt' }),
+    }),
+  });
+  const warnings = async () => {
+    await new Operator(ground).pass();
+    return (await ground.cluster()).status?.plan?.also?.map(({ reason }) => reason) ?? [];
+  };
+  expect(await warnings()).toEqual(['TracingWithoutCA']);
+  const [metadata, pem] = [{ ...at, name: 'ca' }, Buffer.from(root.pem).toString('base64')];
+  await ground.others.create(secrets, { metadata, data: { 'tls.crt': pem } });
+  expect(await warnings()).toEqual(['TracingWithoutCA']);
+  await ground.others.patch(secrets, metadata, { metadata: {}, data: { 'ca.crt': pem } });
+  expect(await warnings()).toEqual([]);
+});

@@ -1,0 +1,197 @@
+// Who reaches which port under the NetworkPolicy that the whole loop has stored.
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from '@jest/globals';
+import { parseAllDocuments } from 'yaml';
+import { recorderPods, recordTask } from '../../../../src/controllers/history/recorder-pod.ts';
+import { checkPods } from '../../../../src/controllers/operation/check-pod.ts';
+import { keysPods, keysTask } from '../../../../src/controllers/operation/keys-pod.ts';
+import type { EtcdCluster } from '../../../../src/crd/schema/etcdcluster.ts';
+import type { EtcdOperation } from '../../../../src/crd/schema/etcdoperation.ts';
+import { labels } from '../../../../src/crd/labels.ts';
+import { configMaps, networkPolicies, pods, type NetworkPolicy, type Pod } from '../../../../src/kube/objects.ts';
+import { addUser, delegating, notesAt, removeUser, untilQuiet, warningsOf } from '../../../support/loop/accounts.ts';
+import { podFor } from '../../../support/builders/agent-pods.ts';
+import { tlsSpec } from '../../../support/loop/certificates.ts';
+import { createCopy } from '../../../support/loop/copies.ts';
+import { isFeederPod } from '../../../support/fakes/feeder.ts';
+import { found } from '../../../support/builders/from-snapshot.ts';
+import { all, edit } from '../../../support/loop/lifecycle.ts';
+import { untilSettled } from '../../../support/loop/loop-end.ts';
+import { at, Operator, type Ground } from '../../../support/loop/loop.ts';
+import { admits } from '../../../support/network-policies.ts';
+import {
+  enabled,
+  labelOperator,
+  memberOf,
+  openPorts,
+  operatorPod,
+  podIn,
+  policyAt,
+  runningCluster,
+} from '../../../support/loop/policy-cluster.ts';
+
+const outside = '192.0.2.1';
+
+test.each([{}, { clients: [], metrics: [] }])('the lists %j admit nobody', async (lists) => {
+  const ground = await runningCluster({ networkPolicy: { enabled: true, ...lists } });
+  for (const from of [podIn('prod'), podIn('other'), podIn('operators'), outside])
+    expect(await openPorts(ground, from)).toEqual([]);
+});
+
+test('clients get only the client port, and metrics only the metrics port', async () => {
+  const clients = [{ podSelector: { matchLabels: { app: 'web' } } }, { ipBlock: { cidr: '192.0.2.0/24' } }];
+  const metrics = [{ namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'monitoring' } } }];
+  const ground = await runningCluster({ networkPolicy: { enabled: true, clients, metrics } });
+  expect(await openPorts(ground, podIn('prod', { app: 'web' }))).toEqual([2379]);
+  expect(await openPorts(ground, outside)).toEqual([2379]);
+  expect(await openPorts(ground, podIn('monitoring'))).toEqual([2381]);
+  expect(await openPorts(ground, podIn('other', { app: 'web' }))).toEqual([]);
+});
+
+test('the peer port admits the members and each replica of this operator, and no Pod that only looks like them', async () => {
+  const ground = await runningCluster();
+  const [member, ofOperator] = [await memberOf(ground), operatorPod.metadata.labels];
+  const ofMember = { ...member.metadata?.labels };
+  expect(await openPorts(ground, member)).toEqual([2379, 2380]);
+  expect(await openPorts(ground, podIn('operators', { ...ofOperator, 'pod-template-hash': 'b' }))).toEqual([
+    2379, 2380, 2381,
+  ]);
+  for (const from of [
+    podIn('other', ofMember),
+    podIn('prod', { ...ofMember, [labels.cluster]: 'blog' }),
+    podIn('prod', ofOperator),
+    podIn('operators', { ...ofOperator, 'app.kubernetes.io/instance': 'another' }),
+  ])
+    expect(await openPorts(ground, from)).toEqual([]);
+});
+
+test('the feeder ports admit only our own Pods, also if everybody is a client', async () => {
+  const everybody = [{ namespaceSelector: {} }];
+  const ground = await createCopy({ networkPolicy: { enabled: true, clients: everybody, metrics: everybody } });
+  await labelOperator(ground);
+  await untilSettled(ground, new Operator(ground));
+  const [feeder = {}] = (await all(ground, pods)).filter(isFeederPod);
+  const own = [2379, 2380, 2390, 2391, 2399];
+  expect(await openPorts(ground, feeder)).toEqual(expect.arrayContaining([2379, 2380]));
+  for (const from of [await memberOf(ground), await podFor('restore')])
+    expect(await openPorts(ground, from, feeder)).toEqual(expect.arrayContaining(own));
+  expect(await openPorts(ground, operatorPod, feeder)).toEqual([2379, 2380, 2381, 2390]);
+  const another = podIn('prod', { ...feeder.metadata?.labels, [labels.cluster]: 'blog', [labels.feeds]: 'blog' });
+  for (const to of [feeder, await memberOf(ground)]) expect(await openPorts(ground, another, to)).toEqual([2379, 2381]);
+});
+
+async function agentsOf(stored: EtcdCluster): Promise<readonly Pod[]> {
+  const history = { interval: '10s', keepFor: '7d', baseInterval: '1d' };
+  const backup: object = { destination: found.location.destination, history };
+  const cluster = { ...stored, spec: { ...stored.spec, backup } };
+  const { program } = found;
+  const spec: EtcdOperation['spec'] = JSON.parse('{"clusterName": "shop", "check": {}, "listChanges": {"key": "a"}}');
+  const operation = { metadata: { ...at, uid: 'u' }, spec };
+  const [record, keys] = [recordTask(cluster), keysTask(operation, cluster)];
+  if (record === undefined || keys === undefined) throw new Error('the cluster has no history');
+  return [
+    await podFor('snapshot'),
+    recorderPods({ cluster, task: record, program, name: 'shop-recorder', shared: undefined }).pod,
+    checkPods(operation, cluster, program).pod,
+    keysPods({ operation, cluster, program, task: keys, earlier: [] }).pod,
+  ];
+}
+
+test('each agent that connects to members gets only the client port', async () => {
+  const ground = await runningCluster();
+  for (const agent of await agentsOf(await ground.cluster()))
+    expect([agent.metadata?.labels, await openPorts(ground, agent)]).toEqual([agent.metadata?.labels, [2379]]);
+});
+
+describe('delegations', () => {
+  const delegations = [{ namespaces: ['blog', 'team-*', 'pro*'], prefix: '/apps/{namespace}/' }];
+  const shared = { ...enabled, size: 1, tls: tlsSpec('Require', 'Disabled'), auth: { ...delegating, delegations } };
+
+  async function withTenant(): Promise<Ground> {
+    const ground = await runningCluster(shared);
+    await addUser(ground, 'team-a/app');
+    await untilQuiet(ground, new Operator(ground));
+    return ground;
+  }
+
+  async function admitted(ground: Ground): Promise<Record<string, readonly number[]>> {
+    const names = ['blog', 'team-a', 'team-b', 'other', 'prod'];
+    const rows = await Promise.all(names.map(async (name) => [name, await openPorts(ground, podIn(name))] as const));
+    return Object.fromEntries(rows.filter(([, ports]) => ports.length > 0));
+  }
+
+  test('a named namespace gets only the client port, and a wildcard alone admits nobody', async () => {
+    expect(await admitted(await runningCluster(shared))).toEqual({ blog: [2379] });
+  });
+
+  test('a wildcard admits a namespace only while it has an accepted EtcdUser', async () => {
+    const ground = await withTenant();
+    await addUser(ground, 'team-b/greedy', { permissions: [{ access: 'Read', prefix: '/' }] });
+    await addUser(ground, 'other/app');
+    await addUser(ground, 'prod/home', { permissions: [{ access: 'Read', prefix: '/' }] });
+    await untilQuiet(ground, new Operator(ground));
+    expect(await admitted(ground)).toEqual({ blog: [2379], 'team-a': [2379] });
+    removeUser(ground, 'team-a/app');
+    await untilQuiet(ground, new Operator(ground));
+    expect(await admitted(ground)).toEqual({ blog: [2379] });
+  });
+
+  test('a tenant changes no plan of the cluster', async () => {
+    const ground = await runningCluster(shared);
+    const { history } = { ...(await ground.cluster()).status };
+    await addUser(ground, 'team-a/app');
+    await untilQuiet(ground, new Operator(ground));
+    removeUser(ground, 'team-a/app');
+    await untilQuiet(ground, new Operator(ground));
+    expect((await ground.cluster()).status?.history).toEqual(history);
+  });
+
+  test.each([true, false])(
+    'a tenant keeps its access while EtcdUsers cannot be listed (notes: %s)',
+    async (hasNotes) => {
+      const ground = await withTenant();
+      ground.kube.forbid('list', 'EtcdUser');
+      ground.others.remove(networkPolicies, policyAt);
+      if (!hasNotes) ground.others.remove(configMaps, notesAt);
+      await untilQuiet(ground, new Operator(ground));
+      expect(await admitted(ground)).toEqual({ blog: [2379], 'team-a': [2379] });
+    },
+  );
+
+  test('a namespace loses its access with its delegation, also while etcd still has the user', async () => {
+    const ground = await withTenant();
+    await edit(ground, { auth: { delegations: [] } });
+    await new Operator(ground).pass();
+    expect(await admitted(ground)).toEqual({});
+  });
+
+  test('a paused cluster keeps its policy as it is', async () => {
+    const ground = await withTenant();
+    const { spec } = await ground.others.get(networkPolicies, policyAt);
+    await edit(ground, { paused: true });
+    await ground.others.patch(networkPolicies, policyAt, { spec: { ingress: spec?.ingress?.slice(0, -1) } });
+    await untilQuiet(ground, new Operator(ground));
+    expect(await admitted(ground)).toEqual({ blog: [2379] });
+  });
+
+  test('a refused update for a tenant is a warning, and other tenants still get their users', async () => {
+    const ground = await withTenant();
+    ground.kube.forbid('patch', 'NetworkPolicy');
+    const operator = new Operator(ground);
+    for (const user of ['team-b/app', 'team-c/app']) {
+      await addUser(ground, user);
+      await untilQuiet(ground, operator);
+    }
+    expect((await warningsOf(ground))[0]?.message).toContain('cannot patch');
+    expect(JSON.stringify(await ground.others.get(configMaps, notesAt))).toContain('team-c');
+  });
+});
+
+test('the sample admits the operator to each port that it uses', async () => {
+  const ground = await runningCluster({});
+  const documents = parseAllDocuments(readFileSync('manifests/samples/networkpolicy.yaml', 'utf8'));
+  const policies = documents.map((each): NetworkPolicy => ({ ...each.toJS(), metadata: at }));
+  const [from, to] = [podIn('etcd-operator-system', operatorPod.metadata.labels), await memberOf(ground)];
+  expect([2379, 2380, 2381].filter((port) => !admits(policies, { from, to, port }))).toEqual([]);
+  expect(admits(policies, { from: podIn('etcd-operator-system'), to, port: 2380 })).toBe(false);
+});

@@ -1,0 +1,231 @@
+// One observation against fakes: its requests, and what the operator concludes from the answers of Kubernetes and etcd.
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ticketName } from '../../../../src/controllers/cluster/desired/names.ts';
+import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import {
+  admissionPolicies,
+  admissionPolicyBindings,
+  claims,
+  configMaps,
+  nodes,
+  pods,
+  volumes,
+  type Kind,
+  type KubeObject,
+} from '../../../../src/kube/objects.ts';
+import { untilSettled } from '../../../support/loop/loop-end.ts';
+import { at, Ground, Operator, type Traits } from '../../../support/loop/loop.ts';
+
+let ground: Ground;
+let name: string;
+
+beforeEach(async () => {
+  ground = new Ground();
+  await ground.create(3);
+  await untilSettled(ground, new Operator(ground));
+  name = (await ground.cluster()).status?.members?.[0]?.name ?? '';
+});
+
+/** A new operator looks once. */
+async function look(): Promise<Observed> {
+  const operator = new Operator(ground);
+  await operator.pass();
+  const observed = operator.memory.observed('prod/shop');
+  if (observed === undefined) throw new Error(`nothing was observed: ${operator.errors.join('; ')}`);
+  return observed;
+}
+
+const memberOf = (o: Observed) => o.members.find((m) => m.name === name);
+
+async function remove<T extends KubeObject>(kind: Kind<T>): Promise<void> {
+  await ground.others.delete(kind, { ...at, name }, '');
+}
+
+async function costOf(operator: Operator): Promise<typeof ground.kube.calls> {
+  const before = { ...ground.kube.calls };
+  await operator.pass();
+  const after = Object.entries(ground.kube.calls).map(([verb, n]) => [
+    verb,
+    n - (Object.entries(before).find(([v]) => v === verb)?.[1] ?? 0),
+  ]);
+  return Object.fromEntries(after.filter(([, n]) => n !== 0));
+}
+
+async function settledOperator(traits: Traits): Promise<Operator> {
+  const operator = new Operator(ground, undefined, traits);
+  await operator.pass();
+  await operator.pass();
+  return operator;
+}
+
+describe('a settled look', () => {
+  test('makes no request to Kubernetes while the watches work', async () => {
+    expect(await costOf(await settledOperator({ hears: true }))).toEqual({});
+  });
+
+  test('keeps an unchanged spec, so that the operator computes nothing about it again', async () => {
+    const operator = await settledOperator({});
+    const specSeen = () => operator.memory.observed('prod/shop')?.cluster.spec;
+    const before = specSeen();
+    await operator.pass();
+    expect(specSeen()).toBe(before);
+    await ground.resize(5);
+    await operator.pass();
+    expect(specSeen()).toMatchObject({ size: 5 });
+  });
+
+  test('without a memory makes five lists, and reads the named objects and each node', async () => {
+    expect(await costOf(await settledOperator({}))).toEqual({ list: 5, get: 3 });
+  });
+
+  test('drops managedFields: they are half of the bytes', async () => {
+    const written = { metadata: { managedFields: [{ manager: 'kubelet', operation: 'Update' }] } };
+    await ground.others.patch(pods, { ...at, name }, written);
+    await ground.others.patch(claims, { ...at, name }, written);
+    await ground.others.patch(configMaps, { ...at, name: ticketName(name) }, written);
+    expect((await ground.others.get(pods, { ...at, name })).metadata).toMatchObject(written.metadata);
+    const { reads } = (await settledOperator({ hears: true })).memory.recall('prod/shop', 0);
+    expect([reads?.pods, reads?.claims, reads?.tickets].map((objects) => objects?.length)).toEqual([3, 3, 3]);
+    expect(JSON.stringify(reads)).not.toContain('managedFields');
+  });
+
+  test('reads no metrics of members', async () => {
+    const o = await look();
+    expect(o.members.map((m) => m.answer)).toMatchObject(
+      [1, 2, 3].map(() => ({ reachable: true, linearizable: true })),
+    );
+    expect(o.members.filter((m) => 'activePeers' in m.answer)).toEqual([]);
+  });
+});
+
+describe('a member', () => {
+  test('that has stopped refuses connections, and one that is cut off does not answer. The others report their connections', async () => {
+    const host = ground.kubelet.addressOf(name);
+    ground.etcd.stop(host);
+    ground.etcd.tick();
+    const stopped = await look();
+    expect(memberOf(stopped)?.answer).toMatchObject({ reachable: false, refused: true });
+    const others = stopped.members.filter((m) => m.name !== name);
+    const ids = others.map((m) => m.listed?.id);
+    expect(others.map((m) => m.answer)).toMatchObject(
+      ids.map((id) => ({ reachable: true, activePeers: ids.filter((other) => other !== id) })),
+    );
+    await ground.moves();
+    ground.etcd.cutOff(host);
+    const { answer } = memberOf(await look()) ?? {};
+    expect(answer).toMatchObject({ reachable: false });
+    expect(answer).not.toHaveProperty('refused');
+  });
+
+  test('reports an alarm, and the status has it', async () => {
+    const id = memberOf(await look())?.listed?.id ?? '';
+    ground.etcd.raiseAlarm(ground.kubelet.addressOf(name), { memberID: BigInt(`0x${id}`), type: 'NOSPACE' });
+    ground.etcd.raiseAlarm(ground.kubelet.addressOf(name), { type: 'CORRUPT' });
+    const alarms = [{ memberID: id, type: 'NOSPACE' }, { type: 'CORRUPT' }];
+    expect((await look()).members.map((m) => m.answer)).toMatchObject([1, 2, 3].map(() => ({ alarms })));
+    expect((await ground.cluster()).status?.alarms).toEqual(['CORRUPT', `NOSPACE (${name})`]);
+  });
+
+  test('has lost its PVC when no PVC has its name', async () => {
+    await remove(claims);
+    expect(memberOf(await look())).toMatchObject({ claim: { deleting: true } });
+    await remove(pods);
+    await ground.kubelet.sync();
+    const gone = memberOf(await look());
+    expect(gone).toMatchObject({ claimGone: true });
+    expect(gone).not.toHaveProperty('claim');
+  });
+
+  test('keeps a PVC that has lost its labels', async () => {
+    const labels = { metadata: { labels: { 'etcdoperator.dev/cluster': 'taken-off' } } };
+    await ground.others.patch(claims, { ...at, name }, labels);
+    const kept = memberOf(await look());
+    expect(kept).toMatchObject({ claim: { phase: 'Bound' }, latch: { started: expect.any(String) } });
+    expect(kept).not.toHaveProperty('claimGone');
+  });
+
+  test.each([
+    ['the label of the cluster', { 'etcdoperator.dev/cluster': 'taken-off' }],
+    ['the label of the member', { 'etcdoperator.dev/member': 'taken-off' }],
+    ['a label that Services need', { 'app.kubernetes.io/name': 'postgres' }],
+  ])('gets back %s, on its Pod and its PVC, and runs on', async (_, labels) => {
+    const before = await ground.others.get(pods, { ...at, name });
+    await ground.others.patch(claims, { ...at, name }, { metadata: { labels } });
+    await ground.others.patch(pods, { ...at, name }, { metadata: { labels } });
+    await untilSettled(ground, new Operator(ground));
+    const { metadata } = await ground.others.get(pods, { ...at, name });
+    expect(metadata).toMatchObject({ uid: before.metadata?.uid, labels: before.metadata?.labels });
+    expect((await ground.others.get(claims, { ...at, name })).metadata?.labels).toMatchObject({
+      'app.kubernetes.io/name': 'etcd',
+      'etcdoperator.dev/cluster': 'shop',
+      'etcdoperator.dev/member': name,
+    });
+  });
+
+  test('has lost its volume when the volume is deleted, which the operator notices when the member stops', async () => {
+    const volumeName = memberOf(await look())?.claim?.volumeName ?? '';
+    ground.others.remove(volumes, { name: volumeName });
+    expect(memberOf(await look())?.claim).not.toHaveProperty('volumeGone');
+    await remove(pods);
+    await ground.kubelet.sync();
+    expect(memberOf(await look())?.claim).toMatchObject({ volumeGone: true });
+  });
+
+  test('possibly still has its volume if the operator is not allowed to read volumes', async () => {
+    ground.others.remove(volumes, { name: memberOf(await look())?.claim?.volumeName ?? '' });
+    ground.kube.forbid('get', 'PersistentVolume');
+    await remove(pods);
+    await ground.kubelet.sync();
+    expect(memberOf(await look())?.claim).not.toHaveProperty('volumeGone');
+  });
+});
+
+describe('its node', () => {
+  const on = { name: 'node-1' };
+
+  test('is in the observation', async () => {
+    expect((await look()).nodes).toEqual({ 'node-1': { gone: false, ready: true, cordoned: false } });
+    const cordon = { metadata: {}, spec: { unschedulable: true } };
+    await ground.others.patch(nodes, on, cordon);
+    expect((await look()).nodes).toMatchObject({ 'node-1': { cordoned: true } });
+  });
+
+  test('is `gone` when the Node is deleted', async () => {
+    ground.others.remove(nodes, on);
+    expect((await look()).nodes).toEqual({ 'node-1': { gone: true, ready: false, cordoned: false } });
+  });
+
+  test('is unknown without the permission to read Nodes, and the cluster is still settled', async () => {
+    ground.kube.forbid('get', 'Node');
+    expect((await look()).nodes).toEqual({});
+    expect((await ground.cluster()).status?.plan?.reason).toBe('Settled');
+  });
+});
+
+describe('deletion protection', () => {
+  const policy = { metadata: { name: 'with-a-prefix', labels: { 'etcdoperator.dev/policy': 'deletion-protection' } } };
+  const binding: KubeObject & { spec: object } = {
+    ...policy,
+    spec: { policyName: policy.metadata.name, validationActions: ['Deny'] },
+  };
+
+  beforeEach(async () => {
+    const wanted = { metadata: {}, spec: { deletionProtection: true } };
+    await ground.others.patch(etcdClusters, at, wanted);
+  });
+
+  test('is absent without the policy or its binding, and enforced with both', async () => {
+    expect((await look()).protection).toBe('absent');
+    await ground.others.create(admissionPolicies, policy);
+    expect((await look()).protection).toBe('absent');
+    await ground.others.create(admissionPolicyBindings, binding);
+    expect((await look()).protection).toBe('enforced');
+  });
+
+  test('is unknown without the permission to read policies', async () => {
+    ground.kube.forbid('list', 'ValidatingAdmissionPolicy');
+    ground.kube.forbid('list', 'ValidatingAdmissionPolicyBinding');
+    expect((await look()).protection).toBe('unknown');
+  });
+});

@@ -1,0 +1,94 @@
+// Which act goes first after a refusal, and which rules the plan asks while something is missing.
+import { describe, expect, test } from '@jest/globals';
+import { planWith, type StagedRule } from '../../../../src/controllers/cluster/plan.ts';
+import { act, wait, yielding, type Verdict } from '../../../../src/controllers/cluster/gates/rule.ts';
+import type { Reason } from '../../../../src/crd/reasons.ts';
+import { observed } from '../../../support/builders/observed.ts';
+
+const rule = (name: string, verdict: Verdict | undefined, repairs?: true): StagedRule => ({
+  name,
+  does: '',
+  avoids: '',
+  needs: [],
+  ...(repairs && { repairs }),
+  decide: () => verdict,
+});
+const acts = (reason: Reason) => act(reason, `${reason}.`, [{ kind: 'DeleteBudget', uid: 'u' }]);
+const yields = (reason: Reason) => yielding(acts(reason));
+
+const after = (plan: string | undefined, rules: readonly StagedRule[]) =>
+  planWith(
+    rules,
+    observed((o) => (plan === undefined ? o : { ...o, refused: { plan, message: 'no' } })),
+  );
+
+const both = [rule('services', yields('ApplyingServices')), rule('metadata', yields('LabelingPods'))];
+const repairing = rule('pods', acts('CreatingPods'), true);
+const others = [
+  rule('departures', acts('RemovingVoter')),
+  rule('scale', wait('WaitingForMembers', 'WaitingForMembers.')),
+];
+
+describe('an act that yields', () => {
+  test('goes first while nothing is refused', () => {
+    expect(after(undefined, [...both, repairing, ...others])).toMatchObject({ reason: 'ApplyingServices', held: [] });
+  });
+
+  test('waits for all later rules after its refusal, and says why', () => {
+    const { reason, held } = after('ApplyingServices', [...both, ...others]);
+    expect(reason).toBe('RemovingVoter');
+    const next = 'The last attempt failed, and the operator tries again: no.';
+    expect(held).toEqual([wait('ApplyingServices', 'ApplyingServices.', { next })]);
+  });
+
+  test('waits also after the refusal of another act that yields', () => {
+    expect(after('LabelingPods', [...both, ...others]).reason).toBe('RemovingVoter');
+  });
+
+  test('takes turns with the other one if no other rule acts', () => {
+    const waiting = others.slice(1);
+    expect(after('ApplyingServices', [...both, ...waiting]).reason).toBe('LabelingPods');
+    expect(after('LabelingPods', [...both, ...waiting]).reason).toBe('ApplyingServices');
+  });
+
+  test('is tried again if no other rule acts', () => {
+    expect(after('ApplyingServices', [...both.slice(0, 1), ...others.slice(1)])).toMatchObject({
+      kind: 'act',
+      reason: 'ApplyingServices',
+    });
+  });
+});
+
+describe('any other act', () => {
+  const refused = rule('services', acts('ApplyingServices'));
+
+  test('waits for repairs after its refusal', () => {
+    expect(after('ApplyingServices', [refused, ...others, repairing]).reason).toBe('CreatingPods');
+  });
+
+  test('does not wait for other rules', () => {
+    expect(after('ApplyingServices', [refused, ...others]).reason).toBe('ApplyingServices');
+  });
+
+  test('waits for no rule while it is not refused', () => {
+    expect(after('Elsewhere', [refused, repairing, ...others]).reason).toBe('ApplyingServices');
+  });
+});
+
+describe('what is missing', () => {
+  const held = rule('quorum', wait('QuorumLost', 'Quorum is lost.', { lacks: ['quorum'] }));
+  const acting = acts('RemovingVoter');
+
+  test('holds back the rules that need it', () => {
+    expect(after(undefined, [held, { ...rule('scale', acting), needs: ['quorum'] }]).reason).toBe('QuorumLost');
+  });
+
+  test('holds back no other rule', () => {
+    expect(after(undefined, [held, rule('pods', acting)]).reason).toBe('RemovingVoter');
+  });
+
+  test('is everything while the cluster is paused', () => {
+    const paused = rule('pause', wait('Paused', 'Paused.', { lacks: 'everything' }));
+    expect(after(undefined, [paused, rule('pods', acting)]).reason).toBe('Paused');
+  });
+});

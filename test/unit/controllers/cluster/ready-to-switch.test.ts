@@ -1,0 +1,201 @@
+// The condition ReadyToSwitch has all that a switch lacks, and what is left to the user afterwards.
+import { expect, test } from '@jest/globals';
+import type { CopyState } from '../../../../src/agent/protocol/feed-task.ts';
+import { quotaOf } from '../../../../src/controllers/cluster/desired/arguments.ts';
+import { obstaclesOf, tasksAfterwards } from '../../../../src/controllers/cluster/gates/standby/ready-to-switch.ts';
+import type { Observed } from '../../../../src/controllers/cluster/observed/observed.ts';
+import { statusOf } from '../../../../src/controllers/cluster/report/status.ts';
+import { bytes } from '../../../../src/values/quantity.ts';
+import { rfc3339 } from '../../../../src/values/time.ts';
+import { withoutUndefined } from '../../../../src/values/without-undefined.ts';
+import { tlsSpec } from '../../../support/loop/certificates.ts';
+import { now, observed, pod, unchecked, withSpec, type Modifier } from '../../../support/builders/observed.ts';
+import {
+  copyIs,
+  eachMember,
+  feederSays,
+  following,
+  inPhase,
+  noFeeder,
+  ofOurs,
+  oldAre,
+  oldPods,
+  oldService,
+  readyCopy,
+  sourceIs,
+  statefulSet,
+  takenOver,
+} from '../../../support/builders/switching.ts';
+import { faultsOf } from '../../../support/wording.ts';
+import { cluster } from './desired/example.ts';
+
+const statusIn = (o: Observed) => statusOf(o, { kind: 'settled', reason: 'Settled', message: '', held: [] });
+const conditionOf = (o: Observed) => statusIn(o).conditions?.find(({ type }) => type === 'ReadyToSwitch');
+
+const ofService = feederSays(({ answering = [] }) => ({
+  answering: [...answering, { address: '10.96.0.7', url: 'http://old:2379', memberID: 'old-0' }],
+}));
+
+const quota = quotaOf(readyCopy().cluster.spec) ?? 0;
+
+/** The files of the members, and what is in use, as parts of the quota. */
+const filled = (file: number, used: number): Modifier =>
+  copyIs((copy) => {
+    const space = { dbSize: Math.floor(file * quota), dbSizeInUse: Math.floor(used * quota) };
+    return { ...copy, members: copy.members.map((each) => ({ ...each, space })) };
+  });
+
+/** The feeder logs in with the Secret `old`. */
+const rootIn = (name: string, username = 'root'): readonly Modifier[] => [
+  sourceIs({ hasAuth: true }),
+  withSpec({
+    tls: tlsSpec('Allow', 'Require'),
+    auth: { enabled: true, rootPasswordSecret: { name, key: 'password' } },
+    standby: {
+      source: 'Endpoints',
+      services: ['old'],
+      endpoints: { urls: ['http://old:2379'], username, passwordSecret: { name: 'old', key: 'password' } },
+    },
+  }),
+];
+
+test.each([
+  ['that the feeder logs in with', rootIn('old'), [], []],
+  ['of another Secret', rootIn('other'), ['AuthDiffers'], []],
+  ['that nobody has tried', rootIn('other', 'copier'), [], [expect.stringContaining('the password in Secret other')]],
+])('the password of root %s', (_, modifiers, reasons, tasks) => {
+  const o = readyCopy(...modifiers);
+  const found = obstaclesOf(o).filter(({ reason }) => reason === 'AuthDiffers');
+  expect([found.map(({ reason }) => reason), tasksAfterwards(o)]).toEqual([reasons, tasks]);
+  expect(found.flatMap(faultsOf)).toEqual([]);
+});
+
+test.each<[string, boolean, ...Modifier[]]>([
+  ['users', true, sourceIs({ hasAuth: true })],
+  ['https', true, following([], 'https://old:2379')],
+  ['neither users nor https', false],
+])('a source with %s and a copy without peer TLS has a warning: %s', (_, isWarned, ...modifiers) => {
+  const warnings = (peer: 'Disabled' | 'Require') =>
+    tasksAfterwards(readyCopy(...modifiers, withSpec({ tls: tlsSpec('Allow', peer) }))).filter((task) =>
+      task.includes('spec.tls.peer.mode'),
+    );
+  expect([warnings('Disabled').length, warnings('Require').length]).toEqual([isWarned ? 1 : 0, 0]);
+  expect(conditionOf(readyCopy(...modifiers))?.status).toBe('True');
+});
+
+test.each<[string, readonly string[], ...Modifier[]]>([
+  ['nothing is missing', []],
+  ['a member also answers at the address of its Service', [], ofService],
+  ['a paused EtcdCluster', [], ofOurs()],
+  ['old Pods without a PVC', [], oldPods({ hasPVC: false, owner: statefulSet })],
+  ['old Pods with the address of their node', [], oldPods({ hasNodeAddress: true })],
+  ['no Service is to move', [], following([], 'https://old:2379'), oldAre(() => ({ services: [] }))],
+  ['a Service that does not exist', ['ServiceNotFound'], following(['old', 'odl'])],
+  ['a headless Service', ['ServiceUnfit'], oldService({ type: 'Headless' })],
+  ['an ExternalName', ['ServiceUnfit'], oldService({ type: 'ExternalName' })],
+  ['a port that the members lack', ['ServiceUnfit'], oldService({ targets: ['2379', 'etcd-client'] })],
+  ['a Service of this cluster', ['ServiceUnfit'], oldService({ owners: [{ ...statefulSet, uid: cluster.uid }] })],
+  ['the Service of another application', ['ServiceUnfit'], oldPods({ addresses: ['10.7.7.7'] })],
+  ['an EtcdCluster that is not paused', ['SourceNotPaused'], ofOurs({ isPaused: false })],
+  ['a Service that is not named', [], oldAre(() => ({ unnamed: ['other'] }))],
+  ['a Service without a selector', [], oldService({ selector: {} })],
+  ['a Deployment', ['OldPodsHaveOwner'], oldPods({ owner: { ...statefulSet, kind: 'ReplicaSet', name: 'old-5d9c7' } })],
+  ['a StatefulSet', ['OldPodsHaveOwner'], oldPods({ owner: statefulSet })],
+  ['clients with https', ['SchemeDiffers'], following(['old'], 'https://old:2379')],
+  ['clients with http', ['SchemeDiffers'], eachMember(pod({ tls: { peer: 'Off', client: 'Require', trust: '' } }))],
+  ['a larger quota', ['QuotaTooSmall'], sourceIs({ quota: 8 * 1024 ** 3 })],
+  ['a full copy of a source that was defragmented', ['Defragmenting'], filled(1, 1)],
+  ['a copy with free pages near its quota', ['Defragmenting'], filled(0.92, 0.3), sourceIs({ size: quota })],
+  [
+    'a defragmentation that fails',
+    ['CopyFull'],
+    filled(1, 0.3),
+    copyIs((copy) => ({ ...copy, defragmentationFailure: 'no space left on device' })),
+  ],
+  ['data that fills the quota', ['CopyFull'], filled(0.99, 0.99), sourceIs({ size: quota })],
+  ['data that leaves some room', [], filled(0.92, 0.92), sourceIs({ size: quota })],
+  ['a source that checks no rights behind the fence', [], sourceIs({ hasAuth: true, skipsRightsBehindFence: true })],
+  ['a source without HTTP', [], sourceIs({ unchecked: ['V2Keys', 'Quota'] })],
+  ['a source that answers only behind one address', [], following([]), oldAre(() => ({ services: [], pods: [] }))],
+  [
+    'a check that fails',
+    ['CheckFailed'],
+    sourceIs({ findings: [{ cause: 'CheckFailed', message: 'The checks before a switch fail: no answer.' }] }),
+  ],
+  ['checks that have no result yet', ['CheckingSource'], feederSays(() => ({ answering: [] }))],
+  [
+    'users that the spec would turn off',
+    ['AuthDiffers'],
+    sourceIs({ hasAuth: true }),
+    withSpec({ auth: { enabled: false } }),
+  ],
+  ['users that clients do not have', ['AuthDiffers'], withSpec({ auth: { enabled: true } })],
+  [
+    'a finding of the feeder',
+    ['HasV2Keys'],
+    sourceIs({ findings: [{ cause: 'HasV2Keys', message: 'It has v2 keys.' }] }),
+  ],
+  ['alarms', ['SourceHasAlarm', 'SourceHasAlarm'], sourceIs({ alarms: ['Corrupt', 'NoSpace'] })],
+  ['the fence of another copy', ['SourceHasAlarm'], sourceIs({ fencedFor: ['beef'] })],
+  [
+    'two clusters behind the URLs',
+    ['NotFollowing'],
+    feederSays(() => ({ trouble: { cause: 'SeveralClusters', message: 'Two.' } })),
+  ],
+  ['a copy that is behind', ['Behind'], copyIs((copy) => ({ ...copy, completeTime: rfc3339(now - 4_000) }))],
+  [
+    'a copy that was never compared',
+    ['NotCompared'],
+    copyIs((copy) => withoutUndefined<CopyState>({ ...copy, compared: undefined })),
+  ],
+  ['a copy without the newest users', ['UsersDiffer'], copyIs((copy) => ({ ...copy, hasUsers: false }))],
+  ['probes that fail', ['MembersNotReady'], eachMember(pod({ containersReady: false }))],
+  ['members without their check at boot', ['MembersOutdated'], eachMember(unchecked())],
+  ['a pause', ['Paused'], withSpec({ paused: true })],
+  [
+    'all at once, before the feeder runs',
+    ['ServiceNotFound', 'SourceNotPaused', 'NotFollowing'],
+    following(['odl']),
+    ofOurs({ isPaused: false }),
+    noFeeder,
+  ],
+])('%s', (_, reasons, ...modifiers) => {
+  const o = readyCopy(...modifiers);
+  expect(obstaclesOf(o).map(({ reason }) => reason)).toEqual(expect.arrayContaining([...reasons]));
+  expect(obstaclesOf(o).flatMap(faultsOf)).toEqual([]);
+  expect(conditionOf(o)).toMatchObject({
+    status: reasons.length === 0 ? 'True' : 'False',
+    reason: reasons[0] ?? 'Ready',
+  });
+  expect(conditionOf(o)?.message).toMatchSnapshot();
+});
+
+test('the status has the size of each database of a copy', () => {
+  const sizes = { dbSize: bytes(quota), dbSizeInUse: bytes(quota / 2) };
+  expect(statusIn(readyCopy(filled(1, 0.5))).members).toMatchObject([sizes, sizes, sizes]);
+});
+
+test('only a copy has the condition, and it is False during a switch', () => {
+  const all = [observed(), readyCopy(takenOver()), readyCopy(inPhase('Fencing'))];
+  expect(all.map((o) => conditionOf(o)?.reason)).toEqual([undefined, undefined, 'Switching']);
+});
+
+test('the status names the writes of the source after the takeover, also when the feeder has forgotten them', () => {
+  const late = statusIn(readyCopy(takenOver(), sourceIs({ revision: '73' }))).switch;
+  expect(late).toMatchObject({ revision: 70, lateRevision: 73 });
+  const { plan, switch: kept } = statusIn(readyCopy(takenOver(late), noFeeder));
+  expect(kept?.lateRevision).toBe(73);
+  expect(plan?.also).toMatchObject([{ reason: 'SourceWroteOn', message: expect.stringContaining('71 to 73') }]);
+});
+
+test('after the takeover, a Service that cannot move is a warning', () => {
+  expect(statusIn(readyCopy(takenOver(), oldService({ type: 'Headless' }))).plan?.also).toMatchObject([
+    { reason: 'ServiceNotMoved', message: expect.stringContaining('Service old is headless') },
+  ]);
+});
+
+test('writes of the members, behind the Service that has moved, are no writes of the source', () => {
+  expect(
+    statusIn(readyCopy(takenOver(), sourceIs({ clusterID: 'c1', revision: '73' }))).switch?.lateRevision,
+  ).toBeUndefined();
+});

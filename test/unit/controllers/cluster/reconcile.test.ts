@@ -1,0 +1,220 @@
+// One pass: what ends it, how the status shows a failure, and what the operator remembers for the next pass.
+import { describe, expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { Memory } from '../../../../src/controllers/cluster/memory.ts';
+import { planCluster } from '../../../../src/controllers/cluster/plan.ts';
+import { EtcdError, KubeError } from '../../../../src/errors.ts';
+import { claims, pods } from '../../../../src/kube/objects.ts';
+import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
+import { at, Ground, Operator, type Around } from '../../../support/loop/loop.ts';
+import { now, observed, withSpec } from '../../../support/builders/observed.ts';
+
+const statusOf = async (ground: Ground) => (await ground.cluster()).status;
+const condition = async (ground: Ground, type: string) =>
+  (await statusOf(ground))?.conditions?.find((each) => each.type === type);
+
+/** The next `times` writes of this kind fail. */
+function failing(write: string, error: Error, times = Infinity): Around {
+  let failed = 0;
+  return async (tried, go) => {
+    if (tried !== write || failed >= times) return go();
+    failed += 1;
+    throw error;
+  };
+}
+
+describe('a conflict', () => {
+  test('at the write of the status ends the pass before any other write', async () => {
+    const ground = new Ground();
+    await ground.create(1);
+    const conflict = new KubeError('Conflict', 'the object has been modified');
+    const operator = new Operator(ground, failing('apply EtcdCluster/status', conflict, 1));
+    await operator.pass();
+    expect([operator.writes, ground.kube.writes, operator.errors]).toEqual([['apply EtcdCluster/status'], [], []]);
+    await untilSettled(ground, operator);
+    await expectWhole(ground, 1);
+  });
+});
+
+describe('a refusal', () => {
+  test('of etcd that ends by itself is in `plan.next`, and the operator tries again', async () => {
+    const ground = new Ground();
+    await ground.create(1);
+    await untilSettled(ground, new Operator(ground));
+    await ground.resize(3);
+    const refusal = new EtcdError('UnhealthyCluster', 'etcdserver: unhealthy cluster');
+    const operator = new Operator(ground, failing('addLearner', refusal, 4));
+    await untilTrue(ground, operator, async () => {
+      const { reason, next } = (await statusOf(ground))?.plan ?? {};
+      return reason === 'AddingLearner' && next?.includes('etcdserver: unhealthy cluster') === true;
+    });
+    expect(await condition(ground, 'Degraded')).toMatchObject({ status: 'False' });
+    await untilSettled(ground, operator);
+    await expectWhole(ground, 3);
+  });
+
+  test('of Kubernetes that does not end by itself is in Degraded, and the queue backs off', async () => {
+    const ground = new Ground();
+    await ground.create(1);
+    const forbidden = new KubeError('Forbidden', 'create Pod: pods is forbidden: exceeded quota');
+    const operator = new Operator(ground, failing('create Pod', forbidden, 5));
+    await untilTrue(ground, operator, async () => (await condition(ground, 'Degraded'))?.reason === 'Forbidden');
+    expect(await condition(ground, 'Degraded')).toMatchObject({
+      status: 'True',
+      message: expect.stringContaining('exceeded quota'),
+    });
+    expect(operator.errors).toContain(forbidden);
+    await untilSettled(ground, operator);
+    expect(await condition(ground, 'Degraded')).toMatchObject({ status: 'False' });
+  });
+
+  test('to connect to Kubernetes ends the pass, and changes nothing', async () => {
+    const ground = new Ground();
+    await ground.create(1);
+    ground.kube.fail({ error: new KubeError('Unavailable', 'connection refused'), verb: 'list' });
+    const operator = new Operator(ground);
+    await operator.pass();
+    expect([operator.errors.map(String), ground.kube.writes]).toEqual([['KubeError: connection refused'], []]);
+  });
+});
+
+test('before a step that cannot be undone, the operator reads consistent lists', async () => {
+  const ground = new Ground();
+  const list = ground.kube.list.bind(ground.kube);
+  let lists: string[] = [];
+  ground.kube.list = (kind, options) => {
+    if (kind === claims) lists.push(options.cached === true ? 'cached' : 'consistent');
+    return list(kind, options);
+  };
+  const operator = new Operator(ground);
+  const read: Record<string, string | undefined> = {};
+  const passUntil = async (size: number) => {
+    await untilTrue(ground, operator, async () => {
+      const { step, members = [], plan: decided } = (await statusOf(ground)) ?? {};
+      if (step !== undefined) read[step.kind] = lists.at(-1);
+      lists = [];
+      return decided?.reason === 'Settled' && members.length === size;
+    });
+  };
+  await ground.create(3);
+  await passUntil(3);
+  await ground.resize(1);
+  await passUntil(1);
+  expect(read).toMatchObject({ DeletePod: 'consistent', DeleteClaim: 'consistent', SetInQuorum: 'cached' });
+});
+
+describe('the memory', () => {
+  test('is never the base of an act: before a step the operator reads everything again', async () => {
+    const ground = new Ground();
+    const operator = new Operator(ground, (_, go) => go(), { hears: true });
+    await ground.create(1);
+    await untilSettled(ground, operator);
+    for (let i = 0; i < 3; i += 1) await operator.pass();
+    // The cluster is paused, and the operator has missed the change: by its memory it would act.
+    const patch = { metadata: {}, spec: { paused: true } };
+    await ground.others.patch(etcdClusters, at, patch);
+    await ground.hasChanged();
+    const host = ground.kubelet.addressOf((await statusOf(ground))?.leader ?? '');
+    await ground.etcd.addLearner({ host, serverName: host }, 'http://shop-zzzzz.prod.svc.cluster.local:2380');
+    const before = operator.writes.length;
+    await operator.pass();
+    expect(operator.writes.slice(before)).toEqual(['apply EtcdCluster/status']);
+    expect((await statusOf(ground))?.plan).toMatchObject({ reason: 'Paused' });
+  });
+
+  const look = { observed: observed(), reads: halfOf(), asked: [] };
+
+  /** The calls of one pass. `meanwhile` runs in the middle. */
+  function pass(memory: Memory, { observed: o, reads } = look, meanwhile: () => void = () => undefined): void {
+    memory.recall('k', now);
+    memory.noteObservation('k', { observed: o, reads, asked: [] });
+    meanwhile();
+    memory.succeeded('k', { observed: o, reads, asked: [] }, planCluster(o));
+  }
+
+  test('is kept while nothing changes', () => {
+    const memory = new Memory(() => true);
+    pass(memory);
+    expect(memory.recall('k', now).reads).toBe(look.reads);
+  });
+
+  test('is dropped after a change during the pass', () => {
+    const memory = new Memory(() => true);
+    pass(memory, look, () => void memory.noteChange('k', undefined));
+    expect(memory.recall('k', now).reads).toBeUndefined();
+  });
+
+  test('is not used while watches are broken', () => {
+    let alive = true;
+    const memory = new Memory(() => alive);
+    pass(memory);
+    alive = false;
+    expect(memory.recall('k', now).reads).toBeUndefined();
+  });
+
+  test('is dropped after an act', () => {
+    const memory = new Memory(() => true);
+    pass(memory, { ...look, observed: observed(withSpec({ size: 5 })) });
+    expect(memory.recall('k', now).reads).toBeUndefined();
+  });
+
+  test('of the last look ends after a minute', () => {
+    const memory = new Memory(() => true);
+    pass(memory);
+    expect(memory.recall('k', now + 59_999).earlier).toBeDefined();
+    expect(memory.recall('k', now + 60_000).earlier).toBeUndefined();
+  });
+
+  test('ignores the own write of the status', () => {
+    const memory = new Memory(() => true);
+    pass(memory, look, () =>
+      memory.reported('k', look.reads, { ...look.reads.cluster, metadata: { resourceVersion: '7' } }),
+    );
+    expect([memory.noteChange('k', '7'), memory.noteChange('k', '8')]).toEqual([false, true]);
+  });
+});
+
+function halfOf() {
+  const { cluster } = observed();
+  return {
+    cluster,
+    pods: [],
+    imagePods: [],
+    restorePods: [],
+    claims: [],
+    tickets: [],
+    services: [],
+    budget: undefined,
+    tasks: [],
+    found: {},
+    foundPods: {},
+    logs: {},
+    volumes: {},
+    nodes: {},
+    classes: {},
+  };
+}
+
+test('a cluster that does not exist is no error', async () => {
+  const ground = new Ground();
+  const operator = new Operator(ground);
+  await operator.pass();
+  expect([operator.errors, operator.writes]).toEqual([[], []]);
+});
+
+test('for a cluster that is being deleted the operator creates nothing', async () => {
+  const ground = new Ground();
+  const operator = new Operator(ground);
+  await ground.create(1);
+  await untilSettled(ground, operator);
+  const keep = { metadata: { finalizers: ['example.com/keep'] } };
+  await ground.others.patch(etcdClusters, at, keep);
+  await ground.others.delete(etcdClusters, at, '');
+  await ground.deletePods();
+  for (let i = 0; i < 4; i += 1) {
+    await operator.pass();
+    await ground.moves();
+  }
+  expect((await ground.others.list(pods, {})).items).toEqual([]);
+  expect((await statusOf(ground))?.plan).toMatchObject({ kind: 'Wait', reason: 'Deleting' });
+});

@@ -1,0 +1,217 @@
+// The creation of a cluster: PVCs and Pods of the first members, then all tickets together.
+import { bootstrap } from '../../../../../src/controllers/cluster/rules/startup/bootstrap.ts';
+import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import type { Latch } from '../../../../../src/controllers/cluster/observed/latch.ts';
+import {
+  withStatus,
+  firstMembers,
+  beingBorn,
+  down,
+  held,
+  latch,
+  listedAs,
+  member,
+  members,
+  nameOf,
+  noClaim,
+  noPod,
+  noService,
+  now,
+  observed,
+  pending,
+  pod,
+  running,
+  ticket,
+  voter,
+  withSpec,
+} from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const all = rulesWithout('everything');
+
+const placed = (short: string): Latch => ({ version: '3.6.16', claimUID: `claim-${short}` });
+
+const started = { ...firstMembers, size: 3, members: ['a', 'b', 'c'].map(nameOf) };
+const inMemory = { ...started, storage: { medium: 'Memory', size: '1Gi' } };
+
+const noNode = pending('Unschedulable');
+
+table(bootstrap, {
+  'the operator creates PVCs and Pods with the recorded names': {
+    given: observed(beingBorn()),
+    says: {
+      kind: 'act',
+      reason: 'CreatingMembers',
+      steps: [
+        'CreateClaim shop-aaaaa',
+        'ApplyService shop-aaaaa',
+        'CreatePod shop-aaaaa',
+        'CreateClaim shop-bbbbb',
+        'ApplyService shop-bbbbb',
+        'CreatePod shop-bbbbb',
+        'CreateClaim shop-ccccc',
+        'ApplyService shop-ccccc',
+        'CreatePod shop-ccccc',
+      ],
+    },
+  },
+  'after an interruption, the operator creates only what is missing': {
+    given: observed(beingBorn(member('a', held()), member('c', held()))),
+    says: {
+      kind: 'act',
+      reason: 'CreatingMembers',
+      steps: ['CreateClaim shop-bbbbb', 'ApplyService shop-bbbbb', 'CreatePod shop-bbbbb'],
+    },
+  },
+  'no member starts while another one is not ready': {
+    given: observed(
+      beingBorn(
+        member('a', held()),
+        member('b', held()),
+        member('c', pending('Unschedulable: 0/3 nodes are available')),
+      ),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    names: ['shop-ccccc'],
+    mentions: ['Unschedulable'],
+  },
+  'a cluster of five possibly starts without the member that finds no node': {
+    given: observed(
+      beingBorn(member('a', held()), member('b', held()), member('c', pod({ unschedulableSince: now }), noNode)),
+      withStatus({ bootstrap: { ...started, size: 5 } }),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    printed: true,
+  },
+  'the scheduler does not say that the PVC has no StorageClass': {
+    given: observed(
+      beingBorn(
+        member('a', held()),
+        member('b', held()),
+        member('c', pending('Unschedulable: pod has unbound immediate PersistentVolumeClaims')),
+      ),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    mentions: ['storage.storageClassName'],
+  },
+  'no member starts while another one has no Service': {
+    given: observed(beingBorn(member('a', held()), member('b', held()), member('c', held(), noService()))),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: rulesWithout(['running members']) },
+    printed: true,
+  },
+  'all members are ready: the operator notes their PVCs and writes all tickets': {
+    given: observed(beingBorn(member('a', held()), member('b', held()), member('c', held()))),
+    says: {
+      kind: 'act',
+      reason: 'StartingMembers',
+      steps: [
+        'RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc',
+        'Latch shop-aaaaa',
+        'Latch shop-bbbbb',
+        'Latch shop-ccccc',
+        'WriteTicket shop-aaaaa',
+        'TouchPod shop-aaaaa',
+        'WriteTicket shop-bbbbb',
+        'TouchPod shop-bbbbb',
+        'WriteTicket shop-ccccc',
+        'TouchPod shop-ccccc',
+      ],
+    },
+  },
+  'after an interruption, the operator writes the missing tickets': {
+    given: observed(
+      beingBorn(
+        member('a', held(), latch(placed('a')), ticket('new')),
+        member('b', held(), latch(placed('b'))),
+        member('c', held(), latch(placed('c'))),
+      ),
+    ),
+    says: {
+      kind: 'act',
+      reason: 'StartingMembers',
+      steps: [
+        'RecordBootstrap shop-aaaaa,shop-bbbbb,shop-ccccc',
+        'WriteTicket shop-bbbbb',
+        'TouchPod shop-bbbbb',
+        'WriteTicket shop-ccccc',
+        'TouchPod shop-ccccc',
+      ],
+    },
+  },
+  'all members have tickets: the rule waits, and the rule latches can act': {
+    given: observed(
+      beingBorn(
+        member('a', running(), ticket('new')),
+        member('b', held(), ticket('new')),
+        member('c', down('etcd ended with code 2 (Error): panic'), ticket('new')),
+      ),
+    ),
+    says: {
+      kind: 'wait',
+      reason: 'WaitingForStart',
+      holds: [
+        'lockout',
+        'quorum',
+        'recover-quorum',
+        'user',
+        'membership',
+        'peer-urls',
+        'login',
+        'learners',
+        'scale',
+        'health',
+        'rollout',
+        'authentication',
+        'faults',
+      ],
+    },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+  },
+  'a member lost its disk after its ticket was written: the user must create the cluster again': {
+    given: observed(
+      beingBorn(
+        member('a', held(), ticket('new')),
+        member('b', held(), ticket('new')),
+        member('c', noClaim(), noPod(), ticket('new')),
+      ),
+    ),
+    says: { kind: 'stalled', reason: 'BootstrapInterrupted', holds: all },
+    names: ['shop-ccccc'],
+    commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop pvc/shop-aaaaa pvc/shop-bbbbb'],
+  },
+  'a first member without a ticket joins the others, which already run': {
+    given: observed(members(member('a', voter()), member('b', voter()), member('c', listedAs('voter'), held()))),
+    says: {
+      kind: 'act',
+      reason: 'StartingMembers',
+      steps: ['Latch shop-ccccc', 'WriteTicket shop-ccccc', 'TouchPod shop-ccccc'],
+    },
+  },
+  'a first member that lost its PVC is not created again after the cluster has its ID': {
+    given: observed(
+      members(member('a', voter()), member('b', voter()), member('c', listedAs('voter'), noClaim(), noPod())),
+    ),
+  },
+  'with storage in memory, there is no PVC': {
+    given: observed(
+      beingBorn(),
+      withSpec({ size: 3, storage: { size: '1Gi', medium: 'Memory' } }),
+      withStatus({ bootstrap: inMemory }),
+    ),
+    says: {
+      kind: 'act',
+      reason: 'CreatingMembers',
+      steps: [
+        'ApplyService shop-aaaaa',
+        'CreatePod shop-aaaaa',
+        'ApplyService shop-bbbbb',
+        'CreatePod shop-bbbbb',
+        'ApplyService shop-ccccc',
+        'CreatePod shop-ccccc',
+      ],
+    },
+  },
+  'all first members have started: the rule has nothing to do': {
+    given: observed(),
+  },
+});

@@ -1,0 +1,68 @@
+// All members of a copy begin with one snapshot of the source.
+import { expect, test } from '@jest/globals';
+import { copyBirth } from '../../../../../src/controllers/cluster/rules/standby/copy-birth.ts';
+import { observationsOfBirth, withSource, withState } from '../../../../support/loop/copies.ts';
+import { observed } from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const birth = await observationsOfBirth();
+const [first, offered] = [
+  withState(birth('CreatingMembers', 'CreateClaim'), { base: undefined }),
+  birth('CreatingMembers', 'CreateClaim'),
+];
+const begins = { kind: 'act', reason: 'Copying', steps: ['OrderFeeder Begin'] } as const;
+const unfit = { kind: 'stalled', reason: 'SourceUnfit', holds: [] } as const;
+
+table(copyBirth, {
+  'a cluster without standby': { given: observed() },
+  'a copy that follows': { given: birth('Following') },
+  'the feeder takes a snapshot first': { given: first, says: begins },
+  'that takes its time': {
+    given: withState(first, { base: { progressPercent: 41.5 } }),
+    says: { kind: 'wait', reason: 'Copying', holds: [] },
+    mentions: ['41 %'],
+  },
+  'a snapshot that other members have followed is not used again': {
+    given: withState(offered, { copy: { base: 'old', members: [], hasUsers: true } }),
+    says: begins,
+  },
+  'a newer source': { given: withSource(first, { version: '3.7.0' }), says: unfit, mentions: ['spec.version'] },
+  'a newer patch is no obstacle': { given: withSource(first, { version: '3.6.99' }), says: begins },
+  'a source with users': {
+    given: withSource(first, { hasAuth: true }),
+    says: unfit,
+    mentions: ['spec.tls.client.mode'],
+  },
+  'a large source': { given: withSource(first, { size: 2 ** 34 }), says: unfit, mentions: ['spec.storage.size'] },
+  'a wrong password': {
+    given: withState(first, {
+      source: undefined,
+      trouble: { cause: 'LoginRefused', message: 'The source refuses root.' },
+    }),
+    says: { kind: 'stalled', reason: 'CannotFollow', holds: [] },
+    mentions: ['spec.standby.endpoints.passwordSecret'],
+  },
+});
+
+function stepsAt(reason: string, step: string) {
+  const verdict = copyBirth.decide(birth(reason, step));
+  return verdict?.kind === 'act' ? verdict.steps : [];
+}
+
+test('all members get the same base and as many votes of the feeder as they have themselves, without a jump', () => {
+  const commands = stepsAt('Copying', 'CreateRestorePod').map((step) =>
+    step.kind === 'CreateRestorePod' ? (step.pod.spec?.initContainers?.[1]?.args ?? []) : [],
+  );
+  const shared = commands.map((args) => args.filter((arg) => /^--(initial-cluster|bump)/.test(arg)).join(' '));
+  expect(shared).toEqual([shared[0], shared[0], shared[0]]);
+  expect(shared[0]?.match(/shop-feeder\.prod\.svc\.cluster\.local:\d+/g)).toHaveLength(3);
+  expect(shared[0]).toMatch(/--initial-cluster-token=\w+-0000000000000001$/);
+});
+
+test('members that start together do not wait for the check at boot, and get it back', () => {
+  const [ticket] = stepsAt('StartingMembers', 'RecordBootstrap').flatMap((step) =>
+    step.kind === 'WriteTicket' ? step.ticket : [],
+  );
+  const hasCheck = (data: object = {}) => JSON.stringify(data).includes('InitialCorruptCheck=true');
+  expect([ticket?.data, birth('Following').members[0]?.ticket?.data].map(hasCheck)).toEqual([false, true]);
+});

@@ -1,0 +1,237 @@
+// How a member with other data than most voters leaves, and who joins meanwhile.
+import { describe } from '@jest/globals';
+import { departures } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
+import { leadership } from '../../../../../src/controllers/cluster/rules/members/leadership.ts';
+import { learners } from '../../../../../src/controllers/cluster/rules/members/learners.ts';
+import { scale } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import type { Reachable } from '../../../../../src/controllers/cluster/assess/members.ts';
+import { replacing } from '../../../../support/builders/different-data.ts';
+import { since } from '../../../../support/builders/fates.ts';
+import {
+  compared,
+  down,
+  held,
+  latched,
+  learner,
+  member,
+  members,
+  observed,
+  pod,
+  running,
+  seenBefore,
+  ticket,
+  unreachable,
+  voter,
+  withSpec,
+  type MemberModifier,
+  type Modifier,
+} from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const mebi = 1024 * 1024;
+const all = ['a', 'b', 'c', 'd', 'e'];
+const noted = latched({ data: 'Differs' });
+const stopped = down('etcd ended with code 1: found data inconsistency with peers', 'DataDiffers');
+const ready = member('z', held());
+
+/** A voter that is connected to all others. */
+const well = (short: string, is: Partial<Reachable> = {}, ...more: readonly MemberModifier[]) =>
+  member(short, voter(), running({ activePeers: all.map((each) => `${each}1`), ...is }), ...more);
+const corrupt = (short: string, is: Partial<Reachable> = {}) => well(short, is, noted);
+const [a, b, c] = [well('a'), well('b'), corrupt('c')];
+const differ = compared({ a: 'x', b: 'x', c: 'y' });
+
+/** The last observation has seen the same leader. */
+const ledBy = (short: string) => since(`leads ${short}1`, 250);
+const apart = { activePeers: ['a1', 'b1'] };
+const large = { dbSize: 101 * mebi };
+const [largeA, largeB, largeC] = [well('a', large), well('b', large), corrupt('c', large)];
+
+const removed = (short: string) =>
+  ({
+    kind: 'act',
+    reason: 'RemovingVoter',
+    steps: [`Latch shop-${short.repeat(5)}`, `SetRole shop-${short.repeat(5)}`, `RemoveVoter shop-${short.repeat(5)}`],
+  }) as const;
+
+const waits = { kind: 'wait', reason: 'WaitingForReplacement', holds: [] } as const;
+
+describe('the member leaves', () => {
+  table(departures, {
+    'when its successor is ready': {
+      given: observed(members(a, b, c), differ),
+      says: waits,
+      printed: true,
+    },
+    'then at once': { given: observed(members(a, b, c, ready), differ, ledBy('a')), says: removed('c') },
+    'without its successor while an alarm stops all writes': {
+      given: observed(members(well('a', { alarms: [{ type: 'CORRUPT' }] }), b, c), differ, ledBy('a')),
+      says: removed('c'),
+    },
+    'a look after leadership has moved': {
+      given: observed(members(a, b, c, ready), differ),
+      says: { kind: 'wait', reason: 'WaitingForLeader', holds: [] },
+      names: ['shop-aaaaa', 'shop-ccccc'],
+    },
+    'not while another voter is not healthy': {
+      given: observed(
+        withSpec({ size: 5 }),
+        members(a, b, c, well('d'), well('e', { linearizable: false, linearizableError: 'no leader' }), ready),
+        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        ledBy('a'),
+      ),
+      says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+      names: ['shop-ccccc', 'shop-eeeee'],
+    },
+    'also not if the member itself is down, so that quorum would allow its removal': {
+      given: observed(
+        withSpec({ size: 5 }),
+        members(a, b, member('c', voter(), noted, stopped), well('d'), well('e', { linearizable: false }), ready),
+        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        ledBy('a'),
+      ),
+      says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    },
+    'though its successor finds no node as long as it runs': {
+      given: observed(members(a, b, c, member('z', pod({ unschedulableSince: 0 }))), differ, ledBy('a')),
+      says: removed('c'),
+    },
+    'with a large database: when its successor is a voter': {
+      given: observed(members(largeA, largeB, largeC, ready), differ, ledBy('a')),
+      says: waits,
+      printed: true,
+    },
+    'then with a large database too': {
+      given: observed(
+        members(largeA, largeB, largeC, well('d', large)),
+        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        ledBy('a'),
+      ),
+      says: removed('c'),
+    },
+    'with a large database, while the cluster grows: when three others vote': {
+      given: observed(
+        withSpec({ size: 5 }),
+        members(largeA, largeB, largeC, well('d', large), ready),
+        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+        ledBy('a'),
+      ),
+      says: removed('c'),
+    },
+    'also with a large database, if etcd does not start there: no successor could join beside it': {
+      given: observed(
+        members(largeA, largeB, member('c', voter(), stopped, noted), ready),
+        compared({ a: 'x', b: 'x' }),
+        ledBy('a'),
+      ),
+      says: { ...removed('c'), steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
+      printed: true,
+    },
+    'after a learner that has possibly copied its data': {
+      given: observed(members(a, b, c, member('d', learner())), differ, ledBy('a')),
+    },
+    'never with onCorruption: Report': {
+      given: observed(
+        withSpec({ integrity: { checkAtBoot: true, onCorruption: 'Report' } }),
+        members(a, b, c, ready),
+        differ,
+        ledBy('a'),
+      ),
+    },
+    'never because it has been down for long': {
+      given: observed(
+        withSpec({ integrity: { checkAtBoot: true, onCorruption: 'Report' } }),
+        members(well('a', apart), well('b', apart), member('c', voter(), stopped, noted), ready),
+        since('down c1', 3_600_000),
+      ),
+    },
+    'never by the word of an alarm alone': {
+      given: observed(members(well('a'), well('b'), well('c', { alarms: [{ type: 'CORRUPT', memberID: 'c1' }] }))),
+    },
+    'never by itself if no majority has the same data': {
+      given: observed(members(a, b, well('c'), ready), compared({ a: 'x', b: 'z', c: 'y' }, 30_000), ledBy('a')),
+    },
+    'if no majority has the same data, only after a person has named it': {
+      given: observed(
+        members(a, b, well('c'), ready),
+        compared({ a: 'x', b: 'z', c: 'y' }, 30_000),
+        replacing('b'),
+        ledBy('a'),
+      ),
+      says: removed('b'),
+    },
+  });
+});
+
+describe('leadership moves', () => {
+  const c1: Partial<Reachable> = { leader: 'c1' };
+  const ledWrongly: Modifier = members(well('a', c1), well('b', c1), corrupt('c', c1));
+  table(leadership, {
+    'away from wrong data': {
+      given: observed(ledWrongly, differ),
+      says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-aaaaa'] },
+    },
+    'after a learner has left that copies this data': {
+      given: observed(members(well('a', c1), well('b', c1), corrupt('c', c1), member('d', learner())), differ),
+    },
+  });
+});
+
+describe('a new member joins', () => {
+  const adding = { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-zzzzz'] } as const;
+  table(scale, {
+    'only after the member with wrong data has left': { given: observed(members(a, b, c, ready), differ, ledBy('a')) },
+    'before that with a large database, from a leader with the right data': {
+      given: observed(members(largeA, largeB, largeC, ready), differ),
+      says: adding,
+    },
+    'never from a leader with wrong data': {
+      given: observed(
+        members(
+          well('a', { ...large, leader: 'c1' }),
+          well('b', { ...large, leader: 'c1' }),
+          corrupt('c', { ...large, leader: 'c1' }),
+          ready,
+        ),
+        differ,
+      ),
+    },
+    'not while another voter is not healthy': {
+      given: observed(
+        withSpec({ size: 5 }),
+        members(largeA, largeB, largeC, well('d', large), member('e', voter(), unreachable()), ready),
+        compared({ a: 'x', b: 'x', c: 'y', d: 'x' }),
+      ),
+    },
+  });
+});
+
+describe('a learner', () => {
+  const leaves = {
+    kind: 'act',
+    reason: 'RemovingLearner',
+    steps: ['Latch shop-ddddd', 'RemoveLearner shop-ddddd'],
+  } as const;
+  const d = member('d', learner(), ticket('voided'));
+  table(learners, {
+    'leaves if it has possibly copied wrong data': { given: observed(members(a, b, c, d), differ), says: leaves },
+    'of a large database stays, if the leader has the right data': {
+      given: observed(members(largeA, largeB, largeC, d), differ, seenBefore('d', 0)),
+      says: { kind: 'act', reason: 'PromotingLearner', steps: ['Promote shop-ddddd'] },
+    },
+  });
+});
+
+describe('an EtcdOperation asks for another member', () => {
+  table(departures, {
+    'a healthy one stays until its successor is a voter': {
+      given: observed(members(a, b, well('c'), ready), replacing('c')),
+      says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+      printed: true,
+    },
+    'one that is down leaves when its successor is ready': {
+      given: observed(members(a, b, member('c', voter(), down()), ready), replacing('c')),
+      says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-ccccc', 'RemoveVoter shop-ccccc'] },
+    },
+  });
+});

@@ -1,0 +1,169 @@
+// The deletion of a cluster: which PVCs are deleted or stay, and when the operator removes its finalizer.
+import { describe, expect, test } from '@jest/globals';
+import { planCluster, rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import { deletion } from '../../../../../src/controllers/cluster/rules/objects/deletion.ts';
+import { deleting, ourFinalizer as ours, whenDeleted, withFinalizers } from '../../../../support/builders/deletion.ts';
+import { nodeIs } from '../../../../support/builders/fates.ts';
+import {
+  claim,
+  latched,
+  member,
+  members,
+  noClaim,
+  noPod,
+  observed,
+  pod,
+  voter,
+  withSpec,
+  type MemberModifier,
+  type Modifier,
+} from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const all = rulesWithout('everything');
+
+const deletes = whenDeleted('Delete');
+const deletedClaim = (): MemberModifier => claim({ deleting: true });
+const allDeleted = members(
+  member('a', voter(), deletedClaim()),
+  member('b', voter(), deletedClaim(), noPod()),
+  member('c', voter(), noPod(), noClaim()),
+);
+
+const released = ['SetFinalizer removed'];
+
+/** Kubernetes has removed the owner of our objects. */
+const withoutOwner: Modifier = (o) => ({
+  ...o,
+  services: o.services.map((service) => ({ ...service, metadata: { ...service.metadata, ownerReferences: [] } })),
+});
+
+const podsWithoutOwner: Modifier = (o) => ({ ...o, members: o.members.map(pod({ orphaned: true })) });
+
+describe('deletion', () => {
+  table(deletion, {
+    'the cluster is not being deleted': {
+      given: observed(deletes, withFinalizers(ours)),
+    },
+    'whenDeleted is Delete: all PVCs are deleted before the cluster': {
+      given: observed(deletes, deleting(ours)),
+      says: {
+        kind: 'act',
+        reason: 'DeletingPVCs',
+        steps: ['DeleteClaim shop-aaaaa', 'DeleteClaim shop-bbbbb', 'DeleteClaim shop-ccccc'],
+      },
+    },
+    'PVCs whose data was wrong, or replaced by that of a snapshot, stay: only a person deletes them': {
+      given: observed(
+        deletes,
+        deleting(ours),
+        members(
+          member('a', voter(), deletedClaim()),
+          member('q', latched({ removed: 'Superseded' }), noPod()),
+          member('r', latched({ removed: 'Corrupt' }), noPod()),
+        ),
+      ),
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      printed: true,
+    },
+    'a PVC that was being restored is deleted as well': {
+      given: observed(deletes, deleting(ours), members(), (o) => ({ ...o, successor: member('s', noPod()) })),
+      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-sssss'] },
+    },
+    'the PVC of a removed member is deleted as well': {
+      given: observed(
+        deletes,
+        deleting(ours),
+        members(
+          member('a', voter(), deletedClaim()),
+          member('q', latched({ removed: 'Scaled' }), noPod()),
+          member('r', noPod()),
+        ),
+      ),
+      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-qqqqq', 'DeleteClaim shop-rrrrr'] },
+    },
+    'one PVC is left': {
+      given: observed(deletes, deleting(ours), members(member('a', deletedClaim()), member('b'))),
+      says: { kind: 'act', reason: 'DeletingPVCs', steps: ['DeleteClaim shop-bbbbb'] },
+    },
+    'all PVCs are being deleted: the finalizer is removed': {
+      given: observed(deletes, deleting(ours), allDeleted),
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      names: ['shop-aaaaa', 'shop-bbbbb'],
+    },
+    'there is no PVC: the finalizer is removed': {
+      given: observed(deletes, deleting(ours), members()),
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      printed: true,
+    },
+    'whenDeleted was set to Retain during the deletion: the PVCs stay': {
+      given: observed(whenDeleted('Retain'), deleting(ours)),
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    },
+    'whenDeleted was set to Retain too late for these PVCs': {
+      given: observed(whenDeleted('Retain'), deleting(ours), allDeleted),
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+    },
+    'cascade=orphan: the PVCs stay, whatever the spec says': {
+      given: observed(deletes, deleting('orphan', ours)),
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+      printed: true,
+    },
+    'cascade=orphan, seen only by Services without an owner': {
+      given: observed(deletes, deleting(ours), withoutOwner),
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+    },
+    'cascade=orphan, seen only by Pods without an owner': {
+      given: observed(deletes, deleting(ours), podsWithoutOwner, (o) => ({ ...o, services: [] })),
+      says: { kind: 'act', reason: 'FinishingDeletion', steps: released },
+    },
+    'whenDeleted was set to Delete too late: the PVCs stay': {
+      given: observed(deletes, deleting('foregroundDeletion')),
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+      commands: ['kubectl -n prod delete pvc shop-aaaaa shop-bbbbb shop-ccccc'],
+    },
+    'whenDeleted is Retain: Kubernetes deletes the cluster': {
+      given: observed(deleting('foregroundDeletion')),
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      commands: [],
+      printed: true,
+    },
+    'the finalizer of another tool keeps the cluster': {
+      given: observed(deletes, deleting('example.com/theirs'), allDeleted),
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      commands: [],
+      printed: true,
+    },
+    'cascade=orphan without our finalizer': {
+      given: observed(deletes, deleting('orphan'), members(member('a', voter()))),
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      commands: [],
+      printed: true,
+    },
+    'a Pod on a dead node keeps the cluster': {
+      given: observed(
+        deleting('foregroundDeletion'),
+        members(member('a', voter(), pod({ deleting: true }))),
+        nodeIs('a', { ready: false }),
+      ),
+      says: { kind: 'wait', reason: 'Deleting', holds: all },
+      names: ['shop-aaaaa'],
+      mentions: ['node-a'],
+      commands: ['kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute'],
+    },
+  });
+
+  test('a refused deletion holds back all other rules: no Pod is created again', () => {
+    const o = observed(deletes, deleting(ours), members(member('a', voter(), noPod())));
+    const refused = { ...o, refused: { plan: 'DeletingPVCs', message: 'forbidden' } };
+    expect(planCluster(refused)).toMatchObject({ kind: 'act', reason: 'DeletingPVCs' });
+  });
+
+  test('a paused cluster can be deleted', () => {
+    expect(planCluster(observed(deletes, deleting(ours), withSpec({ paused: true })))).toMatchObject({
+      reason: 'DeletingPVCs',
+    });
+  });
+});

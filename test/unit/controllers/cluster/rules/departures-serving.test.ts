@@ -1,0 +1,195 @@
+// Voters that must leave and still serve: which one leaves first, when, and which member leads then.
+import { departures } from '../../../../../src/controllers/cluster/rules/members/departures.ts';
+import { connectedTo, downVoter, goingVoter, movedAway, nodeIs } from '../../../../support/builders/fates.ts';
+import {
+  claim,
+  held,
+  imagesSeen,
+  latched,
+  member,
+  members,
+  observed,
+  pod,
+  running,
+  voter,
+  withSpec,
+} from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+import { at } from '../../../../support/builders/versions.ts';
+
+const leading = (short: string) => member(short, voter());
+const [a, b] = [member('a', voter(), connectedTo('b')), member('b', voter(), connectedTo('a'))];
+const meshed = (...all: readonly string[]) =>
+  all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
+
+table(departures, {
+  'a voter whose PVC is being deleted stays until its replacement is a voter': {
+    given: observed(members(a, b, goingVoter('c'), member('d', held()))),
+    says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    names: ['shop-ccccc'],
+  },
+  'a voter whose PVC has lost its volume leaves in the same way': {
+    given: observed(members(...meshed('a', 'b', 'd'), member('c', voter(), claim({ phase: 'Lost' })))),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
+    },
+  },
+  'a voter whose PVC is being deleted leaves when its replacement is a voter': {
+    given: observed(members(...meshed('a', 'b', 'd'), goingVoter('c'))),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
+    },
+  },
+  'a voter stays while the others are not connected to each other': {
+    given: observed(
+      members(
+        goingVoter('a', connectedTo('b', 'c', 'd')),
+        member('b', voter(), connectedTo('a', 'c')),
+        member('c', voter(), connectedTo('a', 'b')),
+        member('d', voter(), connectedTo('a')),
+      ),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForConnections', holds: [] },
+    names: ['shop-aaaaa', 'shop-ddddd'],
+  },
+  'a voter that reads through the leader is connected to it': {
+    given: observed(
+      members(
+        member('a', voter(), connectedTo('b', 'c')),
+        member('b', voter(), connectedTo('a', 'c')),
+        member('d', voter(), connectedTo('c')),
+        goingVoter('c'),
+      ),
+    ),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
+    },
+  },
+  'a voter that must leave stays while another one is down': {
+    given: observed(members(...meshed('a', 'b'), downVoter('d'), goingVoter('c'))),
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-ccccc', 'shop-ddddd'],
+  },
+
+  'the follower whose PVC is being deleted leaves, and the leader stays': {
+    given: observed(withSpec({ size: 1 }), members(a), nodeIs('a', {}), members(leading('a'), goingVoter('b'))),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
+    },
+  },
+  'a leader that must leave hands over first': {
+    given: observed(members(...meshed('b', 'c', 'd'), goingVoter('a', connectedTo('b')))),
+    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+  },
+  'a voter that is behind does not become the leader': {
+    given: observed(
+      members(
+        member('b', voter(), running({ activePeers: ['c1', 'd1'], raftAppliedIndex: 1000 - 301 })),
+        member('c', voter(), connectedTo('b', 'd')),
+        member('d', voter(), connectedTo('b', 'c')),
+        goingVoter('a'),
+      ),
+    ),
+    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] },
+  },
+  'after three failed transfers the leader leaves without one': {
+    given: observed(members(...meshed('b', 'c', 'd'), goingVoter('a')), movedAway('a', 3)),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', 'RemoveVoter shop-aaaaa'],
+    },
+  },
+  'three voters become one: the followers leave': {
+    given: observed(withSpec({ size: 1 }), members(...meshed('a', 'b', 'c'))),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
+    },
+  },
+  'two voters become one: the leader stays': {
+    given: observed(withSpec({ size: 1 }), members(a, b)),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-bbbbb', 'SetRole shop-bbbbb', 'RemoveVoter shop-bbbbb'],
+    },
+  },
+  'a voter that is down leaves first': {
+    given: observed(withSpec({ size: 3 }), members(...meshed('a', 'b', 'c', 'd'), downVoter('e'))),
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['Latch shop-eeeee', 'RemoveVoter shop-eeeee'] },
+  },
+  'a voter leaves the zone with the most voters': {
+    given: observed(
+      withSpec({ size: 3 }),
+      members(...meshed('a', 'b', 'c', 'd')),
+      ...['a', 'b'].map((short) => nodeIs(short, { zone: 'east' })),
+      ...['c', 'd'].map((short) => nodeIs(short, { zone: 'west' })),
+      members(...meshed('a', 'b', 'c', 'd', 'e')),
+      nodeIs('e', { zone: 'west' }),
+    ),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-ccccc', 'SetRole shop-ccccc', 'RemoveVoter shop-ccccc'],
+    },
+  },
+  'the note about a removal is deleted when the removal is no longer needed': {
+    given: observed(members(a, b, member('c', voter(), latched({ removed: 'Scaled' })))),
+    says: { kind: 'act', reason: 'KeepingMembers', steps: ['Latch shop-ccccc'] },
+  },
+  'a voter that was chosen before is chosen again': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(...meshed('a', 'b'), member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }))),
+    ),
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['SetRole shop-ccccc', 'RemoveVoter shop-ccccc'] },
+  },
+  'a voter that has the label of a learner already is not labeled again': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(
+        ...meshed('a', 'b'),
+        member('c', voter(), connectedTo('a', 'b'), latched({ removed: 'Scaled' }), pod({ role: 'learner' })),
+      ),
+    ),
+    says: { kind: 'act', reason: 'RemovingVoter', steps: ['RemoveVoter shop-ccccc'] },
+  },
+  'the only voter on a cordoned node stays until its replacement is a voter': {
+    given: observed(withSpec({ size: 1 }), members(member('a', voter())), nodeIs('a', { cordoned: true })),
+    says: { kind: 'wait', reason: 'WaitingForReplacement', holds: [] },
+    printed: true,
+  },
+  'the only voter on a cordoned node leaves when its replacement is a voter': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(member('a', voter(), running({ leader: 'b1' })), member('b', voter(), running({ leader: 'b1' }))),
+      nodeIs('a', { cordoned: true }),
+    ),
+    says: {
+      kind: 'act',
+      reason: 'RemovingVoter',
+      steps: ['Latch shop-aaaaa', 'SetRole shop-aaaaa', 'RemoveVoter shop-aaaaa'],
+    },
+    mentions: ['node-a'],
+  },
+  'the replacement becomes the leader, though it must change its version too': {
+    given: observed(
+      withSpec({ size: 1, version: '3.6.16' }),
+      members(at('3.6.15', 'a', { activePeers: ['b1'] }), at('3.6.15', 'b', { activePeers: ['a1'] })),
+      nodeIs('a', { cordoned: true }),
+      imagesSeen,
+    ),
+    says: { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-bbbbb'] },
+  },
+  'one of three voters on a cordoned node stays': { given: observed(nodeIs('c', { cordoned: true })) },
+});

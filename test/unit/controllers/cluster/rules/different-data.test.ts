@@ -1,0 +1,109 @@
+// The data of members differs: what the status says, which rules wait, and who decides.
+import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import { integrity } from '../../../../../src/controllers/cluster/rules/startup/integrity.ts';
+import { asking, differing, replacing } from '../../../../support/builders/different-data.ts';
+import {
+  compared,
+  down,
+  latched,
+  member,
+  members,
+  observed,
+  pod,
+  running,
+  unchecked,
+  voter,
+  withSpec,
+  type MemberModifier,
+} from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const started = (short: string, ...modifiers: readonly MemberModifier[]) =>
+  member(short, voter(), pod({ inQuorum: false }), unchecked(), ...modifiers);
+const noted = latched({ data: 'Differs' });
+const alarmed = running({ alarms: [{ type: 'CORRUPT' }] });
+/** The member is connected to no other one. */
+const apart = running({ activePeers: [] });
+const reporting = withSpec({ integrity: { checkAtBoot: true, onCorruption: 'Report' } });
+const allThatNeedData = rulesWithout(['same data', 'right data']);
+
+table(integrity, {
+  'a member with other data than most voters: then the operator replaces it': {
+    given: observed(
+      members(member('a', voter()), member('b', voter()), started('c', noted)),
+      compared({ a: 'x', b: 'x', c: 'y' }),
+    ),
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-ccccc'],
+    mentions: ['2 of 3'],
+  },
+  'the same while an alarm stops writes': {
+    given: observed(
+      members(member('a', voter(), alarmed), member('b', voter()), started('c', noted)),
+      compared({ a: 'x', b: 'x', c: 'y' }),
+    ),
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-ccccc'],
+    mentions: ['2 of 3'],
+  },
+  'with onCorruption: Report, the user must act': {
+    given: observed(
+      reporting,
+      members(member('a', voter()), member('b', voter()), started('c', noted)),
+      compared({ a: 'x', b: 'x', c: 'y' }),
+    ),
+    says: { kind: 'stalled', reason: 'Corrupt', holds: allThatNeedData },
+    names: ['shop-ccccc'],
+    mentions: ['2 of 3', 'spec.integrity.onCorruption'],
+  },
+  'but not after an EtcdOperation has named that member': {
+    given: observed(
+      reporting,
+      replacing('c'),
+      members(member('a', voter()), member('b', voter()), started('c', noted)),
+      compared({ a: 'x', b: 'x', c: 'y' }),
+    ),
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-ccccc'],
+  },
+  'no majority has the same data: first a false alarm is possible': {
+    given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 29_999), differing),
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+  },
+  'after 30 s the operator notes nothing, and asks': {
+    given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 30_000), differing),
+    says: { kind: 'stalled', reason: 'Corrupt', holds: allThatNeedData },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+  },
+  'a person has named a member whose data is wrong': {
+    given: observed(compared({ a: 'x', b: 'y', c: 'z' }, 30_000), differing, replacing('b')),
+    says: { kind: 'wait', reason: 'ReplacingCorrupt', holds: rulesWithout(['same data']) },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+  },
+  'running members whose kept hashes of a compaction differ are compared': {
+    given: observed(differing),
+    says: { kind: 'wait', reason: 'ComparingData', holds: allThatNeedData },
+  },
+  'nothing is wrong if their data is the same': { given: observed(differing, compared({ a: 'x', b: 'x', c: 'x' }, 0)) },
+  'two of five have other data, and each of them is noted': {
+    given: observed(
+      members(...['a', 'b', 'c', 'd', 'e'].map((short) => member(short, voter()))),
+      compared({ a: 'y', b: 'x', c: 'x', d: 'z', e: 'x' }),
+    ),
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-aaaaa', 'Latch shop-ddddd'] },
+  },
+  'an EtcdOperation that asks for a comparison holds nothing': {
+    given: observed(asking({ type: 'CheckIntegrity' })),
+  },
+  'an alarm, and a member that is down: it possibly has other data': {
+    given: observed(
+      members(
+        member('a', voter(), running({ alarms: [{ type: 'CORRUPT' }], activePeers: [] })),
+        member('b', voter(), apart),
+        member('c', voter(), down()),
+      ),
+      compared({ a: 'x', b: 'x' }),
+    ),
+    says: { kind: 'act', reason: 'ComparingData', steps: ['Latch shop-ccccc'] },
+  },
+});

@@ -1,0 +1,129 @@
+// One feeder at a time, each with a higher number.
+import { expect, test } from '@jest/globals';
+import type { FeederState } from '../../../../../src/agent/protocol/feed-task.ts';
+import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
+import { feeder } from '../../../../../src/controllers/cluster/rules/standby/feeder.ts';
+import { rfc3339 } from '../../../../../src/values/time.ts';
+import {
+  later,
+  observationsOfBirth,
+  standbySpec,
+  withFeederPod,
+  withStandby,
+} from '../../../../support/loop/copies.ts';
+import { observed, withSpec, withStatus } from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+import { sourceIs } from '../../../../support/builders/switching.ts';
+
+const follows = (await observationsOfBirth())('Following');
+const starts = (...steps: string[]) => ({ kind: 'act', reason: 'StartingFeeder', steps }) as const;
+const replaced = starts('DeleteFeeder shop-feeder-1', 'CreateFeeder feeder');
+const steps = ['DeleteFeeder shop-feeder-1', 'DeleteService shop-feeder', 'DeleteFeederKey feeder'];
+const deletes = { kind: 'act', reason: 'DeletingFeeder', steps } as const;
+const waits = { kind: 'wait', reason: 'WaitingForFeeder', holds: [] } as const;
+const stalls = (reason: string) => ({ kind: 'stalled', reason, holds: [] }) as const;
+const silent = withStandby(follows, { state: undefined, silence: 'the feeder at 10.1.0.1: ETIMEDOUT' });
+const justEnded = withFeederPod(follows, { end: 'OOMKilled, exit code 137', createdAt: follows.now - 4_000 });
+const wait = { since: follows.now, hasBegun: false, words: '0/3 nodes are available', settings: '' };
+const pending = withFeederPod(silent, { running: undefined, wait });
+const takenOver = withStandby(follows, { phase: 'TakenOver' });
+const noted = { operation: 'go', askedTime: '', startTime: '' };
+
+/** The operator has another image than the feeder, which says this. */
+function upgraded(says: Partial<FeederState>): Observed {
+  const { program, state } = follows.standby ?? {};
+  return withStandby(follows, {
+    program: program && { ...program, image: 'next' },
+    state: state && { ...state, ...says },
+  });
+}
+
+const base = { progressPercent: 50 };
+const failure = { cause: 'SourceFailed', message: 'No answer.' } as const;
+const takingBack = { operation: 'go', phase: 'TakingBack', raisedAgain: 0 } as const;
+
+table(feeder, {
+  'a cluster without standby': { given: observed() },
+  'a feeder that answers': { given: follows },
+  'the key comes first': { given: withStandby(follows, { secret: undefined }), says: starts('CreateFeederKey feeder') },
+  'a Secret of others is not used': {
+    given: withStandby(follows, { secret: { uid: 'u', isOurs: false, isUsable: true } }),
+    says: stalls('NameTaken'),
+  },
+  'a new key needs a new Pod': {
+    given: withStandby(follows, { secret: { uid: 'u', isOurs: true, isUsable: true } }),
+    says: replaced,
+  },
+  'an upgrade replaces a feeder whose members follow': { given: upgraded({}), says: replaced },
+  'an upgrade keeps a feeder that has the snapshot': { given: upgraded({ base }) },
+  'and one whose members still catch up': {
+    given: upgraded({ copy: { base: 'base', members: [], hasUsers: true, completeTime: '2000-01-01T00:00:00Z' } }),
+  },
+  'but not one whose disk is full': {
+    given: upgraded({ base, trouble: { cause: 'DiskFull', message: 'Full.' } }),
+    says: replaced,
+  },
+  'nor one whose source has an early patch of 3.4': {
+    given: sourceIs({ version: '3.4.16' })(upgraded({ base })),
+    says: replaced,
+  },
+  'nor one with another key': {
+    given: withStandby(upgraded({ base }), { secret: { uid: 'u', isOurs: true, isUsable: true } }),
+    says: replaced,
+  },
+  'an upgrade keeps the feeder of a switch': { given: withStatus({ switch: noted })(upgraded({ switch: takingBack })) },
+  'unless that feeder fails': {
+    given: withStatus({ switch: noted })(upgraded({ switch: { ...takingBack, failure } })),
+    says: replaced,
+  },
+  'a Pod that is being deleted is not waited for': {
+    given: withFeederPod(follows, { deleting: true }),
+    says: starts('CreateFeeder feeder'),
+  },
+  'a feeder that ends at once gets a pause': { given: justEnded, says: waits, mentions: ['OOMKilled'], waitsMs: 6_000 },
+  'and then another Pod': { given: later(justEnded, 6_000), says: replaced, mentions: ['OOMKilled'] },
+  'at once during a switch': { given: withStandby(justEnded, { phase: 'Fencing' }), says: replaced },
+  'a Pod without a node': { given: pending, says: waits, mentions: ['0/3 nodes'] },
+  'for five minutes': { given: later(pending, 300_000), says: stalls('FeederStuck'), mentions: ['spec.backup.agent'] },
+  'one answer that is late': { given: later(silent, 600_000), says: waits },
+  'a feeder that is silent for a minute': {
+    given: withStatus({
+      plan: { kind: 'Wait', reason: 'WaitingForFeeder', message: '', sinceTime: rfc3339(silent.now) },
+    })(later(silent, 60_000)),
+    says: stalls('FeederStuck'),
+    mentions: ['2390'],
+  },
+  'an operator that does not know its image': {
+    given: withStandby(follows, { pods: [], program: undefined }),
+    says: stalls('UnknownImage'),
+  },
+  'size 0': { given: withSpec({ size: 0, standby: standbySpec })(follows), says: deletes },
+  'after the takeover it watches the source': { given: withStatus({ switch: noted })(takenOver) },
+  'until the switch is complete': {
+    given: withStatus({ switch: { ...noted, completionTime: '' } })(takenOver),
+    says: deletes,
+  },
+});
+
+function created(o: Observed) {
+  const verdict = feeder.decide(withStandby(o, { pods: [] }));
+  return verdict?.kind === 'act' ? verdict.steps.find((step) => step.kind === 'CreateFeeder') : undefined;
+}
+
+test('the number rises also if the Pod is gone, and no container restarts with it', () => {
+  const pod = { metadata: { name: 'shop-feeder-2' }, spec: { restartPolicy: 'Never' } };
+  expect(created(follows)).toMatchObject({ number: 2, pods: { pod } });
+});
+
+test('only the feeder has the Secrets of the source, and only the key that the spec names', async () => {
+  const secured = { urls: ['https://old:2379'], username: 'root', tlsSecret: 'old-tls' };
+  const endpoints = { ...secured, passwordSecret: { name: 'old', key: 'root-password' } };
+  const birth = await observationsOfBirth({ standby: { ...standbySpec, endpoints } });
+  const { spec } = created(birth('Following'))?.pods.pod ?? {};
+  expect(spec?.automountServiceAccountToken).toBe(false);
+  expect(spec?.volumes?.flatMap(({ secret }) => secret ?? [])).toMatchObject([
+    { secretName: 'shop-feeder' },
+    { secretName: 'old', optional: true, items: [{ key: 'root-password', path: 'password' }] },
+    { secretName: 'old-tls', optional: true },
+  ]);
+});

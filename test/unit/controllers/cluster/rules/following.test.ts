@@ -1,0 +1,84 @@
+// Why a copy does not follow, and which field corrects that.
+import { expect, test } from '@jest/globals';
+import type { FeedTrouble } from '../../../../../src/agent/protocol/feed-task.ts';
+import { warningsOf } from '../../../../../src/controllers/cluster/report/warnings.ts';
+import { following } from '../../../../../src/controllers/cluster/rules/standby/following.ts';
+import { rfc3339 } from '../../../../../src/values/time.ts';
+import { later, observationsOfBirth, withSource, withStandby, withState } from '../../../../support/loop/copies.ts';
+import { observed } from '../../../../support/builders/observed.ts';
+import { table, type Case } from '../../../../support/rule-table.ts';
+
+const follows = (await observationsOfBirth())('Following');
+const held = (kind: 'wait' | 'stalled', reason: string) => ({ kind, reason, holds: [] });
+const troubled = (cause: FeedTrouble) =>
+  withState(follows, { trouble: { cause, message: 'The words of the feeder.' } });
+const newFeeder = withState(follows, { copy: undefined });
+const withoutPod = {
+  ...follows,
+  members: follows.members.map(({ pod, ...m }, i) => (i === 0 || !pod ? m : { ...m, pod })),
+};
+
+const fields: readonly (readonly [FeedTrouble, string])[] = [
+  ['NotEtcd', 'endpoints.urls'],
+  ['NeedsHTTPS', 'endpoints.urls'],
+  ['NeedsHTTP', 'endpoints.urls'],
+  ['SeveralClusters', 'endpoints.urls'],
+  ['NameNotInCertificate', 'endpoints.urls'],
+  ['TLSSecretUnusable', 'endpoints.tlsSecret'],
+  ['SourceNotTrusted', 'endpoints.tlsSecret'],
+  ['CertificateRefused', 'endpoints.tlsSecret'],
+  ['PasswordMissing', 'endpoints.passwordSecret'],
+  ['LoginRefused', 'endpoints.username'],
+  ['PermissionDenied', 'endpoints.tlsSecret'],
+  ['CopyNeedsTLS', 'spec.tls.client.mode'],
+  ['DiskFull', 'spec.backup.agent'],
+];
+
+const ofField = ([cause, field]: (typeof fields)[number]): [string, Case] => [
+  `${cause} leads to ${field}`,
+  { given: troubled(cause), says: held('stalled', 'CannotFollow'), mentions: [field, 'words of the feeder'] },
+];
+
+table(following, {
+  'a cluster without standby': { given: observed() },
+  'a copy that follows': { given: follows },
+  'a new feeder learns the members': {
+    given: newFeeder,
+    says: { kind: 'act', reason: 'Copying', steps: ['OrderFeeder Follow'] },
+  },
+  'during a switch, only its orders count': { given: withStandby(newFeeder, { phase: 'TakingOver' }) },
+  'a copy that is behind': {
+    given: withState(follows, { time: rfc3339(follows.now + 11_000) }),
+    says: held('wait', 'CopyBehind'),
+  },
+  'a member without a Pod': {
+    given: withoutPod,
+    says: held('wait', 'CopyInterrupted'),
+    printed: true,
+  },
+  'for five minutes': { given: later(withoutPod, 300_000), says: held('stalled', 'CannotFollow') },
+  'a source that possibly restarts': {
+    given: troubled('SourceUnreachable'),
+    says: held('wait', 'CopyInterrupted'),
+    mentions: ['endpoints.urls'],
+  },
+  'but not for five minutes': {
+    given: later(troubled('SourceUnreachable'), 300_000),
+    says: held('stalled', 'CannotFollow'),
+  },
+  'members that the feeder does not reach': {
+    given: troubled('MembersUnreachable'),
+    says: held('wait', 'CopyInterrupted'),
+    mentions: ['NetworkPolicy'],
+  },
+  'another source': {
+    given: withState(follows, { halt: { cause: 'OtherCluster', message: 'The source has the cluster ID def.' } }),
+    says: held('stalled', 'SourceChanged'),
+  },
+  ...Object.fromEntries(fields.map(ofField)),
+});
+
+test('the status says that a password travels over http', () => {
+  expect(warningsOf(follows)).toEqual([]);
+  expect(warningsOf(withSource(follows, { isPasswordPlain: true }))).toMatchObject([{ reason: 'PasswordUnencrypted' }]);
+});

@@ -1,0 +1,48 @@
+// An invalid spec that admission did not refuse.
+import { invalidSpec } from '../../../../../src/controllers/cluster/rules/objects/invalid-spec.ts';
+import { observed, unborn, withSpec } from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const says = {
+  kind: 'stalled' as const,
+  reason: 'InvalidSpec',
+  holds: [
+    'copy-members',
+    'copy-birth',
+    'first-members',
+    'restore',
+    'bootstrap',
+    'recover-quorum',
+    'images',
+    'storage',
+    'rollout',
+    'authentication',
+    'faults',
+  ],
+} as const;
+
+table(invalidSpec, {
+  'the spec is valid': {
+    given: observed(),
+  },
+  'a size that admission refuses': {
+    given: observed(withSpec({ size: 2 })),
+    says,
+  },
+  'a new cluster has no members yet': {
+    given: observed(unborn, withSpec({ size: 2 })),
+    says,
+    printed: true,
+  },
+  'a smaller size is valid': {
+    given: observed(withSpec({ size: 1 })),
+  },
+  'another version that the members can reach': {
+    given: observed(withSpec({ version: '3.5.35' })),
+  },
+  'a version that the members cannot reach': {
+    given: observed(withSpec({ version: '3.4.31' })),
+    says,
+    printed: true,
+  },
+});

@@ -1,0 +1,132 @@
+// Leadership moves before a node is drained, and away from a leader that misjudges its connections.
+import { leadership } from '../../../../../src/controllers/cluster/rules/members/leadership.ts';
+import { connectedTo, downVoter, goingVoter, movedAway, nodeIs, since } from '../../../../support/builders/fates.ts';
+import {
+  latched,
+  learner,
+  member,
+  members,
+  noClaim,
+  observed,
+  pod,
+  running,
+  voter,
+  withSpec,
+  type Modifier,
+} from '../../../../support/builders/observed.ts';
+import { asking } from '../../../../support/builders/full.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const allConnected = (...all: readonly string[]) =>
+  all.map((short) => member(short, voter(), connectedTo(...all.filter((other) => other !== short))));
+const cordoned = (...shorts: readonly string[]) => shorts.map((short) => nodeIs(short, { cordoned: true }));
+const moved = (to: string) => ({ kind: 'act', reason: 'MovingLeader', steps: [`MoveLeader ${to}`] }) as const;
+const [a, b, c] = [
+  member('a', voter(), connectedTo('b')),
+  member('b', voter(), connectedTo('a', 'c')),
+  member('c', voter(), connectedTo('a', 'b')),
+];
+
+const asksFor = (short: string) => asking({ type: 'MoveLeader', member: `shop-${short.repeat(5)}` });
+const asked = { kind: 'act', reason: 'MovingLeader', steps: ['MoveLeader shop-ccccc'] } as const;
+
+table(leadership, {
+  'an EtcdOperation names the next leader': { given: observed(asksFor('c')), says: asked, printed: true },
+  'an EtcdOperation names the leader': { given: observed(asksFor('a')) },
+  'an EtcdOperation names a member whose node is cordoned': { given: observed(asksFor('c'), ...cordoned('c')) },
+  'an EtcdOperation is possibly refused': {
+    given: observed(asking({ type: 'MoveLeader', member: 'shop-ccccc' }, {})),
+  },
+  'a healthy leader stays the leader': { given: observed(members(...allConnected('a', 'b', 'c'))) },
+  'a leader on a cordoned node hands over': {
+    given: observed(...cordoned('a')),
+    says: moved('shop-bbbbb'),
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+    mentions: ['node-a'],
+  },
+  'a voter on a cordoned node does not become the leader': {
+    given: observed(...cordoned('a', 'b')),
+    says: moved('shop-ccccc'),
+    printed: true,
+  },
+  'where all nodes are cordoned, the leader stays': { given: observed(...cordoned('a', 'b', 'c')) },
+  'the cordoned node of a follower changes nothing': { given: observed(...cordoned('b')) },
+  'a member that is a learner, is behind, leaves or is not ready does not become the leader': {
+    given: observed(
+      members(
+        ...allConnected('a'),
+        member('d', learner()),
+        member('e', voter(), running({ raftAppliedIndex: 1000 - 301 })),
+        goingVoter('f'),
+        member('g', voter(), pod({ inQuorum: false })),
+        member('h', voter(), latched({ removed: 'Scaled' })),
+        member('i', voter()),
+      ),
+      ...cordoned('a'),
+    ),
+    says: moved('shop-iiiii'),
+  },
+  'no transfer while a voter is down: later it is possibly connected to this leader only': {
+    given: observed(members(...allConnected('a', 'b', 'c'), downVoter('d')), ...cordoned('a')),
+  },
+  'the only voter stays the leader': { given: observed(members(member('a', voter())), ...cordoned('a')) },
+  'a leader whose Pod is being deleted hands over by itself': {
+    given: observed(members(member('a', voter(), pod({ deleting: true })), b, c), ...cordoned('a')),
+  },
+  'after three failed transfers the leader stays': { given: observed(...cordoned('a'), movedAway('a', 3)) },
+  'failed transfers of another leader do not count': {
+    given: observed(...cordoned('a'), movedAway('b', 3)),
+    says: moved('shop-bbbbb'),
+  },
+  'a leader that wrongly reports a voter as disconnected for two seconds hands over': {
+    given: observed(members(a, b, c), since('apart a1 c1', 2_000)),
+    says: moved('shop-bbbbb'),
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+  },
+  'before two seconds the leader stays: a voter has possibly just started': {
+    given: observed(members(a, b, c), since('apart a1 c1', 1_999)),
+  },
+  'a voter that is not connected to all others does not become the leader': {
+    given: observed(members(a, member('b', voter(), connectedTo('a')), c), since('apart a1 c1', 2_000)),
+    says: moved('shop-ccccc'),
+    printed: true,
+  },
+  'where no voter is connected to all others, the leader stays': {
+    given: observed(
+      members(a, member('b', voter(), connectedTo('a')), member('c', voter(), connectedTo('b'))),
+      since('apart a1 c1', 2_000),
+    ),
+  },
+  'what an earlier leader reported does not count': {
+    given: observed(members(a, b, c), since('apart b1 c1', 2_000)),
+  },
+  ...bothMisjudge(),
+});
+
+/** Two voters that report each other as disconnected, and a new member that etcd refuses. */
+function bothMisjudge() {
+  const refused: Modifier = (o) => ({ ...o, refused: { plan: 'AddingLearner', message: 'unhealthy cluster' } });
+  const both = members(member('a', voter(), connectedTo()), member('b', voter(), connectedTo()));
+  const knows = members(member('a', voter(), connectedTo()), member('b', voter(), connectedTo('a')));
+  const long = since('apart a1 b1', 30_000);
+  return {
+    'two voters that report each other as disconnected, while etcd refuses new members: one restarts': {
+      given: observed(both, refused, long),
+      says: { kind: 'act', reason: 'ReconnectingMember', steps: ['DeletePod shop-bbbbb'] },
+    },
+    'no restart within the first half minute': { given: observed(both, refused, since('apart a1 b1', 29_000)) },
+    'no restart while etcd refuses nothing': { given: observed(both, long) },
+    'no restart where the other voter reports the connection: it becomes the leader': {
+      given: observed(knows, refused, long),
+      says: moved('shop-bbbbb'),
+    },
+    'no restart with data in memory, because the data would be lost': {
+      given: observed(
+        withSpec({ storage: { size: '1Gi', medium: 'Memory' } }),
+        members(member('a', noClaim(), voter(), connectedTo()), member('b', noClaim(), voter(), connectedTo())),
+        refused,
+        long,
+      ),
+    },
+  } as const;
+}

@@ -1,0 +1,130 @@
+// New members that wait for something: they follow the spec, and the status says when a person must act.
+import { expect, test } from '@jest/globals';
+import { planCluster } from '../../../../../src/controllers/cluster/plan.ts';
+import { pods } from '../../../../../src/controllers/cluster/rules/startup/pods.ts';
+import { scale } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import { storageHash } from '../../../../../src/controllers/cluster/desired/pod.ts';
+import {
+  claim,
+  held,
+  latch,
+  member,
+  members,
+  nameOf,
+  noPod,
+  now,
+  observed,
+  pending,
+  pod,
+  voter,
+  withSpec,
+  type MemberModifier,
+} from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+import { exampleSpec, type SpecChanges } from '../desired/example.ts';
+
+const three = [member('a', voter()), member('b', voter()), member('c', voter())];
+const noImage = pending('its image cannot be pulled');
+const five = withSpec({ size: 5 });
+
+/** Its Pod was created so many milliseconds ago. */
+const madeBefore = (ms: number): MemberModifier => pod({ createdAt: now - ms });
+
+/** The PVC of a new member, as an earlier spec asked for it. */
+const askedFor = (storage: SpecChanges['storage'] = {}): MemberModifier =>
+  claim({ storageHash: storageHash(exampleSpec({ storage })) });
+
+const replaced = {
+  says: {
+    kind: 'act' as const,
+    reason: 'RemovingSpareMembers',
+    steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
+  },
+};
+
+table(scale, {
+  'a learner that was removed before it started is no new member': {
+    given: observed(
+      five,
+      members(...three, member('d', noPod(), latch({ version: '3.6.16', removed: 'NeverJoined' }))),
+    ),
+    says: {
+      kind: 'act',
+      reason: 'CreatingMembers',
+      steps: ['v', 'w'].flatMap((short) =>
+        ['CreateClaim', 'ApplyService', 'CreatePod'].map((kind) => `${kind} ${nameOf(short)}`),
+      ),
+    },
+  },
+  'a new member that lacks something for less than five minutes': {
+    given: observed(
+      five,
+      members(...three, member('d', noImage, madeBefore(400_000)), member('e', noImage, madeBefore(299_999))),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+    names: ['shop-ddddd', 'shop-eeeee'],
+  },
+  'for five minutes: a person must act': {
+    given: observed(five, members(...three, member('d', voter()), member('e', noImage, madeBefore(300_000)))),
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
+    printed: true,
+  },
+  'the only member can restart instead': {
+    given: observed(
+      withSpec({ size: 1 }),
+      members(
+        member('a', voter(), pod({ podHash: 'old' })),
+        member('b', pending('Unschedulable'), madeBefore(300_000)),
+      ),
+    ),
+    says: { kind: 'stalled', reason: 'NewMemberStuck', holds: [] },
+    printed: true,
+  },
+  'a wrong class was corrected': {
+    given: observed(five, members(...three, member('d', pending('no volume'), askedFor({ storageClassName: 'fsat' })))),
+    ...replaced,
+  },
+  'a size was corrected, and the PVC is bound already': {
+    given: observed(five, members(...three, member('d', held(), askedFor({ size: '800Gi' })))),
+    ...replaced,
+  },
+  'another unit is no change': {
+    given: observed(five, members(...three, member('d', noImage, askedFor({ size: '8192Mi' })), member('e', noImage))),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+  },
+  'a PVC that is noted as used is never deleted for that': {
+    given: observed(
+      withSpec({ size: 3 }),
+      members(
+        ...three,
+        member('d', noImage, latch({ version: '3.6.16', claimUID: 'claim-d' }), askedFor({ size: '800Gi' })),
+      ),
+    ),
+  },
+});
+
+table(pods, {
+  'a new member without a node follows the spec, though others run with the old one': {
+    given: observed(
+      withSpec({ size: 5, resources: { requests: { cpu: '1' } } }),
+      members(...three, member('d', pending('Unschedulable'))),
+    ),
+    says: { kind: 'act', reason: 'RecreatingPods', steps: ['DeletePod shop-ddddd'] },
+  },
+  'a new member that is ready joins with the spec of the others': {
+    given: observed(
+      withSpec({ size: 5, resources: { requests: { cpu: '1' } } }),
+      members(...three, member('d', held())),
+    ),
+  },
+});
+
+test.each([
+  ['PVCs', 'CreatingMembers', []],
+  ['Pods', 'CreatingPods', [member('e', noPod())]],
+])('a quota refuses %s of more members: a member that is ready joins meanwhile', (_, reason, others) => {
+  const o = observed(five, members(...three, member('d', held()), ...others));
+  expect(planCluster(o).reason).toBe(reason);
+  const refused = { plan: reason, message: 'exceeded quota' };
+  expect(planCluster({ ...o, refused }).reason).toBe('AddingLearner');
+});

@@ -1,0 +1,28 @@
+// The membership list has the URL at which a member listens.
+import { peerURLs } from '../../../../../src/controllers/cluster/rules/members/peer-urls.ts';
+import {
+  learner,
+  member,
+  members,
+  observed,
+  pod,
+  voter,
+  type MemberModifier,
+} from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const secure: MemberModifier = (m) => ({
+  ...pod({ tls: { peer: 'On', client: 'Off', trust: '' } })(m),
+  peerURL: m.peerURL.replace('http:', 'https:'),
+});
+
+table(peerURLs, {
+  'all listen where they are listed': { given: observed() },
+  'a member has restarted with https': {
+    given: observed(members(member('a', voter()), member('b', voter()), member('c', voter(), secure))),
+    says: { kind: 'act', reason: 'UpdatingMemberURL', steps: ['UpdateMember shop-ccccc'] },
+  },
+  'a learner keeps its URL, because old versions of etcd would make it a voter': {
+    given: observed(members(member('a', voter()), member('b', voter()), member('c', learner(), secure))),
+  },
+});

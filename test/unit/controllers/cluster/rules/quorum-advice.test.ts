@@ -1,0 +1,38 @@
+// Without quorum: what a person can do at once.
+import { quorum } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
+import {
+  member,
+  members,
+  observed,
+  pending,
+  pod,
+  unreachable,
+  voter,
+  withoutQuorum,
+} from '../../../../support/builders/observed.ts';
+import { needsQuorum } from '../../../../support/builders/quorum-lost.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const blocked = pod({ container: { state: 'pending', message: 'its image cannot be pulled', blocked: true } });
+const uses = pod({ tls: { peer: 'On', client: 'Require', trust: '' } });
+const locked = unreachable('Secret shop-operator-tls does not exist', { withoutCertificate: true });
+
+table(quorum, {
+  'some members cannot start by themselves': {
+    given: observed(
+      members(
+        member('a', voter()),
+        member('b', voter(), unreachable(), blocked),
+        member('c', voter(), pending('its container is being created')),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    printed: true,
+  },
+  'the operator has no certificate': {
+    given: observed(members(...['a', 'b', 'c'].map((short) => member(short, voter(), uses, locked))), withoutQuorum),
+    says: { kind: 'stalled', reason: 'Unreachable', holds: needsQuorum },
+    mentions: ['shop-operator-tls'],
+  },
+});

@@ -1,0 +1,154 @@
+// What the user reads when the data of too many members is lost.
+import { quorum } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
+import type { Restore } from '../../../../../src/crd/schema/restore.ts';
+import { rfc3339 } from '../../../../../src/values/time.ts';
+import { lostVoter } from '../../../../support/builders/fates.ts';
+import { fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
+import {
+  claim,
+  inMemory,
+  member,
+  members,
+  nameOf,
+  noClaim,
+  noPod,
+  now,
+  observed,
+  running,
+  unreachable,
+  voter,
+  withoutQuorum,
+  withSpec,
+  withStatus,
+  type Modifier,
+} from '../../../../support/builders/observed.ts';
+import { continueWith, continueWithPVC, goBackTo, needsQuorum } from '../../../../support/builders/quorum-lost.ts';
+import { leaves, left } from '../../../../support/builders/retained.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const lostVolume = claim({ volumeGone: true });
+const snapshotsAre =
+  (lastResort: Restore | 'None'): Modifier =>
+  (o) => ({ ...o, restore: { lastResort } });
+
+/** After its start, a member serves clients only when there is a leader. */
+const waits = (short: string) => member(short, voter(), running(), unreachable('no answer', { leaderless: true }));
+const waitsSince = (seconds: number): Modifier =>
+  withStatus({
+    plan: { kind: 'Wait', reason: 'WaitingForLeader', message: '', sinceTime: rfc3339(now - seconds * 1_000) },
+  });
+
+const allLost = { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum } as const;
+
+table(quorum, {
+  'two of three volumes are lost: how to continue with the data that is left': {
+    given: observed(
+      members(
+        member('a', voter(), running({ linearizable: false, linearizableError: 'no leader' })),
+        { ...member('b', voter(), noPod(), noClaim()), claimGone: true },
+        member('c', voter(), noPod(), claim({ phase: 'Lost' })),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    commands: [continueWith()],
+  },
+  'all data is lost, and the operator has not read the snapshots yet': {
+    given: observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum),
+    says: allLost,
+    names: ['shop-aaaaa'],
+    commands: ['kubectl -n prod get etcdsnapshots.etcdoperator.dev'],
+  },
+  'only the old PVC has data, and the operator has not read the snapshots yet': {
+    given: observed(
+      members(member('a', voter(), noPod(), lostVolume)),
+      withoutQuorum,
+      leaves(left('Claim', 'x', { latch: { removed: 'Superseded' } })),
+      withStatus({ recoveries: [{ clusterID: 'c0', time: rfc3339(now), survivor: nameOf('x') }] }),
+    ),
+    says: allLost,
+    names: ['shop-aaaaa'],
+    commands: ['kubectl -n prod get etcdsnapshots.etcdoperator.dev', continueWithPVC('x')],
+  },
+  'all data was in memory, and there is a snapshot': {
+    given: observed(
+      withSpec({ storage: { medium: 'Memory' } }),
+      members({ ...member('a', voter(), noPod(), inMemory()), podGone: true, claimGone: true }),
+      withoutQuorum,
+      snapshotsAre(fromSnapshot),
+    ),
+    says: allLost,
+    commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop'],
+    printed: true,
+  },
+  'all data is lost, and there is no snapshot: the cluster must be created again': {
+    given: observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum, snapshotsAre('None')),
+    says: allLost,
+    names: ['shop-aaaaa'],
+    commands: ['kubectl -n prod delete etcdclusters.etcdoperator.dev/shop'],
+  },
+  'all data is lost, and there is a snapshot': {
+    given: observed(members(member('a', voter(), noPod(), lostVolume)), withoutQuorum, snapshotsAre(fromSnapshot)),
+    says: allLost,
+    names: ['shop-aaaaa'],
+    commands: [goBackTo('nightly')],
+  },
+  'all data is lost since the last recovery, and the old PVC is left': {
+    given: observed(
+      members(member('a', voter(), noPod(), lostVolume)),
+      withoutQuorum,
+      snapshotsAre('None'),
+      withStatus({ recoveries: [{ clusterID: 'c0', time: '2026-01-01T00:00:00Z', survivor: nameOf('x') }] }),
+      leaves(left('Claim', 'x', { latch: { removed: 'Superseded' } })),
+    ),
+    says: allLost,
+    names: ['shop-aaaaa', 'shop-xxxxx'],
+    mentions: ['2026-01-01T00:00:00Z'],
+    commands: [continueWithPVC('x')],
+  },
+  'all members run, and find no leader for a minute': {
+    given: observed(members(waits('a'), waits('b')), withoutQuorum, waitsSince(60)),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+    commands: ['kubectl -n prod get networkpolicies', continueWith()],
+  },
+  'the only member of a cluster that was created again runs, and finds no leader for a minute': {
+    given: observed(members(waits('a')), withoutQuorum, waitsSince(60)),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    commands: [continueWith()],
+    printed: true,
+  },
+  'members run and have no leader: usually an election': {
+    given: observed(members(waits('a')), withoutQuorum, waitsSince(59)),
+    says: { kind: 'wait', reason: 'WaitingForLeader', holds: needsQuorum },
+    commands: ['kubectl -n prod get networkpolicies'],
+  },
+  'two of three had their data in memory: what to save of the third': {
+    given: observed(
+      withSpec({ storage: { medium: 'Memory' } }),
+      members(
+        member('a', voter(), inMemory(), running({ linearizable: false, linearizableError: 'no leader' })),
+        member('b', voter(), noPod(), inMemory()),
+        member('c', voter(), noPod(), inMemory()),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    commands: ['kubectl -n prod exec shop-aaaaa -- etcdctl get "" --prefix --consistency=s -w json'],
+  },
+  'a volume without its PVC can come back': {
+    given: observed(
+      members(
+        member('a', voter(), running({ linearizable: false, linearizableError: 'no leader' })),
+        { ...lostVoter('b'), volumeLeft: 'pv-b' },
+        lostVoter('c'),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    commands: [continueWith('b')],
+  },
+});

@@ -1,0 +1,223 @@
+// Why the operator cannot read the membership list.
+import { quorum } from '../../../../../src/controllers/cluster/rules/quorum/quorum.ts';
+import {
+  beingBorn,
+  claim,
+  down,
+  held,
+  latched,
+  member,
+  members,
+  noClaim,
+  noPod,
+  now,
+  observed,
+  pending,
+  pod,
+  running,
+  unreachable,
+  voter,
+  withSpec,
+  withoutQuorum,
+  type MemberModifier,
+} from '../../../../support/builders/observed.ts';
+import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
+import { nodeIs } from '../../../../support/builders/fates.ts';
+import { continueWith, needsQuorum } from '../../../../support/builders/quorum-lost.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const lostVolume = claim({ volumeGone: true });
+const asksForUser = running({ linearizable: false, asksForUser: true });
+
+const asksForUserEverywhere = { kind: 'stalled', reason: 'AuthenticationOn', holds: needsQuorum } as const;
+
+const refused = (): MemberModifier => (m) => ({
+  ...m,
+  answer: { reachable: false, why: 'ECONNREFUSED', refused: true },
+});
+
+const waitsForNode = (short: string) =>
+  member(
+    short,
+    voter(),
+    unreachable(),
+    pod({ createdAt: now - 300_000, container: { state: 'pending', message: 'no node has room' } }),
+  );
+
+const threeWith = (c: Member) =>
+  observed(members(member('a', voter(), down()), member('b', voter(), down()), c), withoutQuorum);
+
+table(quorum, {
+  'no report while the membership list is known': {
+    given: observed(),
+  },
+  'no report before bootstrap': {
+    given: observed(beingBorn(member('a', held()))),
+  },
+  'waits for members that start': {
+    given: observed(
+      members(
+        member('a', voter()),
+        member('b', voter(), pending('its container is being created')),
+        member('c', voter(), noPod()),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    mentions: ['2 of 3'],
+  },
+  'quorum is lost when no node takes the Pods for five minutes': {
+    given: observed(members(member('a', voter()), waitsForNode('b'), waitsForNode('c')), withoutQuorum),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    mentions: ['2 of 3'],
+    commands: [],
+  },
+  'quorum is lost when too many members ended, and none is starting': {
+    given: observed(
+      members(
+        member('a', voter(), running({ linearizable: false, linearizableError: 'etcdserver: no leader' })),
+        member('b', voter(), down()),
+        member('c', voter(), down('OOMKilled')),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-bbbbb', 'shop-ccccc'],
+    commands: [],
+  },
+  'an election is a wait, not a lost quorum': {
+    given: observed(
+      members(
+        member('a', voter(), running({ linearizable: false, linearizableError: 'no leader' })),
+        member('b', voter(), running({ linearizable: false, linearizableError: 'no leader' })),
+        member('c', voter(), unreachable()),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'wait', reason: 'WaitingForLeader', holds: needsQuorum },
+    commands: ['kubectl -n prod get networkpolicies'],
+  },
+  'with storage in memory, the message warns not to delete Pods': {
+    given: observed(
+      withSpec({ storage: { size: '1Gi', medium: 'Memory' } }),
+      members(
+        member('a', noClaim(), voter(), down()),
+        member('b', noClaim(), voter(), down()),
+        member('c', noClaim(), voter()),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    commands: [],
+    printed: true,
+  },
+  'members that run but do not answer: only the operator is cut off': {
+    given: observed(
+      members(
+        member('a', voter(), unreachable()),
+        member('b', voter(), unreachable()),
+        member('c', voter(), unreachable()),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'stalled', reason: 'Unreachable', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+  },
+  'members that end the connection because of TLS: clients have the same problem': {
+    given: observed(
+      members(
+        ...['a', 'b', 'c'].map((short) =>
+          member(
+            short,
+            voter(),
+            pod({ tls: { peer: 'On', client: 'Require', trust: '' } }),
+            unreachable('status at 10.0.0.1: certificate has expired', { ended: true }),
+          ),
+        ),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'stalled', reason: 'TLSFailed', holds: needsQuorum },
+    names: ['shop-aaaaa'],
+    commands: ['kubectl -n prod logs shop-aaaaa'],
+  },
+  'members that ask for a user': {
+    given: observed(members(...['a', 'b', 'c'].map((short) => member(short, voter(), asksForUser))), withoutQuorum),
+    says: asksForUserEverywhere,
+    commands: ['kubectl -n prod exec shop-aaaaa -- etcdctl --user root:PASSWORD auth disable'],
+  },
+  'newer members that refuse even the status': {
+    given: observed(
+      members(member('a', voter(), unreachable('user name is empty', { asksForUser: true }))),
+      withoutQuorum,
+    ),
+    says: asksForUserEverywhere,
+  },
+  'members on dead nodes do not run, whatever their kubelets reported last': {
+    given: observed(
+      members(
+        member('a', voter(), unreachable()),
+        member('b', voter(), unreachable()),
+        member('c', voter(), running({ linearizable: false, linearizableError: 'no leader' })),
+      ),
+      withoutQuorum,
+      nodeIs('a', { ready: false }),
+      nodeIs('b', { gone: true, ready: false }),
+    ),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+    mentions: ['2 of 3'],
+    commands: [continueWith('a', 'b')],
+  },
+  'members with failing probes do not count as running': {
+    given: observed(
+      members(
+        member('a', voter(), unreachable(), pod({ containersReady: false })),
+        member('b', voter(), unreachable(), pod({ containersReady: false })),
+      ),
+      withoutQuorum,
+    ),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+    mentions: ['2 of 2'],
+  },
+  'a member that refuses connections is starting or stopping': {
+    given: observed(members(member('a', voter(), refused())), withoutQuorum),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-aaaaa'],
+  },
+  'a Pod that is being deleted is replaced': {
+    given: threeWith(member('c', voter(), pod({ deleting: true }))),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-ccccc'],
+    mentions: ['2 of 3'],
+  },
+  'a Pod that is being deleted on a dead node is not replaced': {
+    given: nodeIs('c', { ready: false })(threeWith(member('c', voter(), unreachable(), pod({ deleting: true })))),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    mentions: ['3 of 3', '2 of 3'],
+    commands: [],
+  },
+  'with one lost volume of three, the cluster can recover': {
+    given: observed(
+      members(member('a', voter(), noPod()), member('b', voter(), down()), member('c', voter(), noPod(), lostVolume)),
+      withoutQuorum,
+    ),
+    says: { kind: 'wait', reason: 'WaitingForQuorum', holds: needsQuorum },
+    names: ['shop-aaaaa'],
+    mentions: ['2 of 3'],
+  },
+  'a removed member does not count as a voter': {
+    given: observed(
+      members(member('a', voter(), down()), member('d', latched({ removed: 'Scaled' }), noPod())),
+      withoutQuorum,
+    ),
+    says: { kind: 'stalled', reason: 'QuorumLost', holds: needsQuorum },
+    names: ['shop-aaaaa'],
+    mentions: ['etcd ended with code 1'],
+    commands: [],
+  },
+});

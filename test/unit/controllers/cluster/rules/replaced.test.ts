@@ -1,0 +1,43 @@
+// The rule replaced: what the source of a switch says.
+import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import { replaced } from '../../../../../src/controllers/cluster/rules/objects/replaced.ts';
+import { annotations } from '../../../../../src/crd/labels.ts';
+import { clusterID, observed, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const fenced: Modifier = (o) => ({ ...o, fence: { clusterID: 'beef' } });
+const noted =
+  (note: string): Modifier =>
+  (o) => ({
+    ...o,
+    cluster: { ...o.cluster, metadata: { ...o.cluster.metadata, annotations: { [annotations.replacedBy]: note } } },
+  });
+const stored =
+  (replacedBy: string): Modifier =>
+  (o) => {
+    const verdict = { status: 'False', reason: 'Replaced', message: '' } as const;
+    return { ...o, history: { at: o.now, backup: {}, verdict, replacedBy } };
+  };
+const recorded = withSpec({ backup: { history: { interval: '2s', keep: '72h' } } });
+const says = { kind: 'stalled', reason: 'Replaced', holds: rulesWithout('everything') } as const;
+
+table(replaced, {
+  'an ordinary cluster': { given: observed() },
+  'a fence': { given: observed(fenced), says, mentions: ['beef'] },
+  'an alarm whose roles are unknown': { given: observed((o) => ({ ...o, fence: 'unknown' })) },
+  'a fence, and size 0': { given: observed(fenced, withSpec({ size: 0 })) },
+  'the note of a takeover': { given: observed(noted(`${clusterID}/beef/next`)), says, mentions: ['EtcdCluster next'] },
+  'the history has the takeover, and the members still accept writes': {
+    given: observed(stored(`${clusterID}/beef/next`)),
+    says,
+    commands: ['kubectl -n prod delete pod -l etcdoperator.dev/cluster=shop --grace-period=1'],
+  },
+  'the history has a takeover from earlier data': { given: observed(stored('abc/beef/next')) },
+  'the history lacks the takeover yet': {
+    given: observed(fenced, recorded, noted(`${clusterID}/beef/next`)),
+    says,
+    mentions: ['BackedUp'],
+  },
+  'a note about earlier data': { given: observed(noted('abc/beef/next')) },
+  'a note that somebody has damaged': { given: observed(noted('yes')) },
+});

@@ -1,0 +1,244 @@
+// How the first member of a new cluster gets the data of a snapshot.
+import { describe, expect, test } from '@jest/globals';
+import {
+  desiredRestorePod,
+  restorePodHash,
+  type RestorePodInput,
+} from '../../../../../src/controllers/cluster/desired/restore-pod.ts';
+import { restorePodInput } from '../../../../../src/controllers/cluster/gates/restore/restore.ts';
+import type { RestorePodFacts } from '../../../../../src/controllers/cluster/observed/restore/restore.ts';
+import type { Member } from '../../../../../src/controllers/cluster/observed/member.ts';
+import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
+import { rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import { restore as rule } from '../../../../../src/controllers/cluster/rules/startup/restore.ts';
+import { retained } from '../../../../../src/controllers/cluster/rules/objects/retained.ts';
+import { annotations } from '../../../../../src/crd/labels.ts';
+import { tlsSpec } from '../../../../support/loop/certificates.ts';
+import { found, fromSnapshot } from '../../../../support/builders/from-snapshot.ts';
+import {
+  beingBorn,
+  claim,
+  firstMembers,
+  held,
+  latch,
+  member,
+  nameOf,
+  noPod,
+  now,
+  observed,
+  unborn,
+  withSpec,
+  withStatus,
+} from '../../../../support/builders/observed.ts';
+import { claims, leaves, left } from '../../../../support/builders/retained.ts';
+import { said, table } from '../../../../support/rule-table.ts';
+
+const bootstrap = { ...firstMembers, size: 1, members: [nameOf('a')], restore: fromSnapshot };
+
+const born = (...all: readonly Member[]): Observed =>
+  observed(beingBorn(...all), withSpec({ bootstrap: { restore: fromSnapshot } }), withStatus({ bootstrap }), (o) => ({
+    ...o,
+    restore: found,
+  }));
+
+const waiting = member('a', noPod(), latch({ version: '3.6.16', restored: 'No' }));
+const restored = latch({ version: '3.6.16', restored: 'nightly.json' });
+
+function inputOf(o: Observed, m: Member): RestorePodInput {
+  const input = restorePodInput(o, bootstrap, m);
+  if (input === undefined) throw new Error('the source is not known');
+  return input;
+}
+
+const podHash = restorePodHash(inputOf(born(waiting), waiting));
+
+const withPod = (m: Member, changes: Partial<RestorePodFacts> = {}): Member => ({
+  ...m,
+  restorePod: { uid: 'r', deleting: false, podHash, createdAt: now, state: 'working', message: '', ...changes },
+});
+
+const settings = desiredRestorePod(inputOf(born(waiting), waiting)).metadata?.annotations?.[annotations.settingsHash];
+const starting = { since: now, hasBegun: false, words: '', settings: settings ?? '' };
+
+const holds = rulesWithout(['running members']);
+
+table(rule, {
+  'a cluster without a snapshot starts in another way': { given: observed(beingBorn(member('a'))) },
+  'first the PVC, with a note that keeps the member from starting': {
+    given: born(),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: ['CreateClaim shop-aaaaa', 'ApplyService shop-aaaaa'] },
+  },
+  'then the Pod that restores': {
+    given: born(waiting),
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['CreateRestorePod shop-aaaaa'] },
+  },
+  'no member starts meanwhile': {
+    given: born(withPod(waiting)),
+    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+    names: ['shop-aaaaa'],
+  },
+  'an edit of the spec begins again': {
+    given: born(withPod(waiting, { podHash: 'other' })),
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+  },
+  'a Pod that waits with other settings is replaced': {
+    given: born(withPod(waiting, { wait: { ...starting, settings: 'other' } })),
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+  },
+  'a Pod that waits with the same settings stays': {
+    given: born(withPod(waiting, { wait: starting })),
+    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+  },
+  'other settings do not discard a download between two containers': {
+    given: born(withPod(waiting, { wait: { ...starting, hasBegun: true, behind: 'mesh', settings: 'other' } })),
+    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+  },
+  'but they do if the next container cannot start': {
+    given: born(withPod(waiting, { wait: { ...starting, hasBegun: true, words: 'ErrImagePull', settings: 'other' } })),
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['DeleteRestorePod shop-aaaaa'] },
+  },
+  'a Pod that waits for five minutes without a word needs a person': {
+    given: born(withPod(waiting, { wait: { ...starting, since: now - 300_000, behind: 'mesh' } })),
+    says: { kind: 'stalled', reason: 'RestoreFailed', holds },
+  },
+  'a PVC without a volume follows the storage of the spec': {
+    given: born(withPod(claim({ phase: 'Pending', storageHash: 'other' })(waiting))),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: ['DeleteRestorePod shop-aaaaa', 'DeleteClaim shop-aaaaa'] },
+  },
+  'a PVC with a volume stays': {
+    given: born(withPod(claim({ phase: 'Bound', storageHash: 'other' })(waiting))),
+    says: { kind: 'wait', reason: 'RestoringSnapshot', holds },
+  },
+  'the snapshot is noted when the data is there': {
+    given: born(withPod(waiting, { state: 'done', manifest: 'nightly.json' })),
+    says: { kind: 'act', reason: 'RestoringSnapshot', steps: ['Latch shop-aaaaa'] },
+  },
+  'the member starts alone, and with a ticket that never starts it empty': {
+    given: born(member('a', held(), restored)),
+    says: {
+      kind: 'act',
+      reason: 'StartingMembers',
+      steps: ['RecordBootstrap shop-aaaaa', 'Latch shop-aaaaa', 'WriteTicket shop-aaaaa', 'TouchPod shop-aaaaa'],
+    },
+  },
+});
+
+test.each([[['shop-x']], [['shop-x', 'shop-y']]])(
+  'a failed copy of %j asks for a correction before any loss',
+  (survivors) => {
+    const failed = withPod(waiting, { state: 'failed', message: 'copy ended with code 128' });
+    const record = { ...firstMembers, size: 1, members: [nameOf('a')], survivors };
+    const o = withStatus({ bootstrap: record })(born(failed));
+    const input = restorePodInput(o, record, failed);
+    const current = withPod(waiting, {
+      ...failed.restorePod,
+      podHash: input === undefined ? '' : restorePodHash(input),
+    });
+    const verdict = rule.decide({ ...o, members: [current] });
+    expect(verdict).toMatchObject({ kind: 'stalled', action: expect.stringContaining('`backup.agent`') });
+    expect(Object(verdict).action).toMatchSnapshot();
+  },
+);
+
+test('the restored member uses TLS from its first start: with users in its data, the operator has no other access', () => {
+  const verdict = rule.decide(withSpec({ tls: tlsSpec('Require', 'Require') })(born()));
+  const [step] = verdict?.kind === 'act' ? verdict.steps : [];
+  const notes = { [annotations.peerTLS]: 'On', [annotations.clientTLS]: 'Require' };
+  expect(step).toMatchObject({ kind: 'CreateClaim', claim: { metadata: { annotations: notes } } });
+});
+
+describe('while the node of the Pod that restores does not answer', () => {
+  const silent = { gone: false, ready: false, cordoned: false };
+  const taint = 'kubectl taint node node-a node.kubernetes.io/out-of-service=nodeshutdown:NoExecute';
+
+  test.each([false, true])('the status says so, and how to continue: deleting %s', (deleting) => {
+    const o = { ...born(withPod(waiting, { node: 'node-a', deleting })), nodes: { 'node-a': silent } };
+    expect(rule.decide(o)).toMatchObject({ kind: 'wait', action: expect.stringContaining(taint) });
+    expect(rule.decide(o)?.message).toMatchSnapshot();
+  });
+});
+
+test('a PVC that got the data of a snapshot is never deleted as unused', () => {
+  const noted = left('Claim', 'q', { latch: { version: '3.6.16', restored: 'nightly.json' } });
+  expect(said(retained, observed(unborn, leaves(noted)))?.reason).toBe('RetainedPVCs');
+});
+
+test('a PVC that got only a part of the data is deleted: no member can use it', () => {
+  const half = left('Claim', 'q', { latch: { version: '3.6.16', restored: 'No' } });
+  expect(said(retained, observed(unborn, leaves(half)))?.reason).toBe('DeletingUnusedPVCs');
+});
+
+test('beside old PVCs, the action says how to start with the snapshot', () => {
+  const asked = retained.decide(
+    observed(unborn, leaves(...claims('q')), withSpec({ bootstrap: { restore: fromSnapshot } })),
+  );
+  expect(asked?.action).toContain('spec.bootstrap.restore');
+});
+
+test('the volume of an old member is only read, and its data starts alone on a copy', () => {
+  const input = { ...inputOf(born(waiting), waiting), survivor: nameOf('q') };
+  const { spec } = desiredRestorePod(input);
+  const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+  expect(containers.map(({ name }) => name)).toEqual(['copy', 'etcd', 'save', 'restore', 'finish']);
+  const mounts = containers.flatMap(({ name, volumeMounts = [] }) => volumeMounts.map((mount) => ({ name, mount })));
+  const old = mounts.filter(({ mount }) => mount.name === 'survivor');
+  expect(old).toEqual([
+    { name: 'copy', mount: { name: 'survivor', mountPath: '/run/etcd-operator/survivor', readOnly: true } },
+  ]);
+  const forced = containers.filter(({ args = [] }) => args.includes('--force-new-cluster'));
+  expect(forced).toMatchObject([{ name: 'etcd', restartPolicy: 'Always' }]);
+  expect(forced[0]?.args).toContain('--data-dir=/var/lib/etcd/copy-t');
+  expect(forced[0]?.args).toContain('--client-cert-auth');
+});
+
+test('only the container that downloads has the credentials, and no Service selects the Pod', () => {
+  const o = born(waiting);
+  const s3 = { bucket: 'backups', pathStyle: false, credentialsSecret: 'keys' };
+  const location = { destination: { type: 'S3' as const, s3 }, manifest: 'm.json' };
+  const { metadata, spec } = desiredRestorePod({ ...inputOf(o, waiting), location });
+  const mounts = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ name, volumeMounts = [] }) => [
+    name,
+    ...volumeMounts.map((mount) => mount.name),
+  ]);
+  expect(mounts).toEqual([
+    ['fetch', 'data', 'credentials'],
+    ['restore', 'data'],
+    ['finish', 'data'],
+  ]);
+  expect(Object.keys(metadata?.labels ?? {})).toEqual([
+    'app.kubernetes.io/managed-by',
+    'app.kubernetes.io/name',
+    'etcdoperator.dev/cluster',
+    'etcdoperator.dev/restores',
+  ]);
+  expect(spec).toMatchObject({ restartPolicy: 'Never', automountServiceAccountToken: false });
+});
+
+test('each new etcd cluster starts above all revisions before, also with the same old data', () => {
+  const jumpAfter = (times: number, survivors?: readonly string[]): string => {
+    const recoveries = Array.from({ length: times }, () => ({ clusterID: 'c0', time: '2026-01-01T00:00:00Z' }));
+    const input = restorePodInput(
+      withStatus({ recoveries })(born(waiting)),
+      { ...bootstrap, ...(survivors && { survivors: [...survivors] }) },
+      waiting,
+    );
+    const { initContainers = [] } = (input && desiredRestorePod(input).spec) ?? {};
+    const args = initContainers.flatMap((container) => [...(container.command ?? []), ...(container.args ?? [])]);
+    return args.find((arg) => arg.startsWith('--bump-revision=')) ?? '';
+  };
+  expect([0, 1, 2].map((times) => jumpAfter(times))).toEqual([
+    '--bump-revision=1000000000',
+    '--bump-revision=2000000000',
+    '--bump-revision=4000000000',
+  ]);
+  // The operator notes a recovery of quorum before it copies the data.
+  expect([1, 2].map((times) => jumpAfter(times, [nameOf('q')]))).toEqual([
+    '--bump-revision=1000000000',
+    '--bump-revision=2000000000',
+  ]);
+});
+
+test('a restore starts above the highest raft index in the status', () => {
+  const highestRaftIndex = 2 ** 50;
+  expect(inputOf(withStatus({ highestRaftIndex })(born(waiting)), waiting).replacedIndex).toBe(highestRaftIndex);
+});

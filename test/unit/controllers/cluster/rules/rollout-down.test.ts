@@ -1,0 +1,98 @@
+// A member that is down gets a changed spec first: perhaps that repairs it. If not, the member is replaced as usual.
+import { expect, test } from '@jest/globals';
+import { leavingOf } from '../../../../../src/controllers/cluster/gates/leaving.ts';
+import type { Observed } from '../../../../../src/controllers/cluster/observed/observed.ts';
+import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { connectedTo, downFor, nodeIs } from '../../../../support/builders/fates.ts';
+import {
+  down,
+  member,
+  members,
+  noPod,
+  now as moment,
+  observed,
+  pending,
+  pod,
+  unreachable,
+  voter,
+  withSpec,
+  type MemberModifier,
+  type Modifier,
+} from '../../../../support/builders/observed.ts';
+import { closedUntil2, earlier, waits } from '../../../../support/builders/rollouts.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const killed = 'etcd ended with code 137 (OOMKilled)';
+
+/** The other members are connected to each other, and have the old spec. */
+const withC = (...c: readonly MemberModifier[]): Modifier =>
+  members(
+    member('a', voter(), connectedTo('b'), earlier),
+    member('b', voter(), connectedTo('a'), earlier),
+    member('c', voter(), earlier, down(killed), ...c),
+  );
+const first = { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] } as const;
+
+table(rollout, {
+  'a member that is down restarts first': { given: observed(withC(), downFor('c', 30_000)), says: first },
+  'a member without a node restarts first': {
+    given: observed(withC(pending('Unschedulable: 3 Insufficient memory')), downFor('c', 30_000)),
+    says: first,
+  },
+  'a member that is down does not wait for a window': {
+    given: observed(withC(), downFor('c', 30_000), closedUntil2),
+    says: first,
+  },
+  'no early restart for a member that is down only briefly': {
+    given: observed(withC(), downFor('c', 29_999)),
+    says: waits('WaitingForVoters'),
+    names: ['shop-ccccc'],
+    mentions: ['etcd ended with code 137', 'OOMKilled'],
+  },
+  'no early restart while the container runs': {
+    given: observed(
+      withC(pod({ container: { state: 'running', message: '' }, containersReady: false }), unreachable()),
+      downFor('c', 30_000),
+    ),
+    says: waits('WaitingForVoters'),
+    mentions: ['no answer within 3 s'],
+  },
+  'no early restart on a dead node, where the Pod could not end': {
+    given: observed(withC(), downFor('c', 30_000), nodeIs('c', { ready: false })),
+    says: waits('WaitingForVoters'),
+    printed: true,
+  },
+  'no early restart while another member is connected to it': {
+    given: observed(
+      members(
+        member('a', voter(), connectedTo('b', 'c'), earlier),
+        member('b', voter(), connectedTo('a'), earlier),
+        member('c', voter(), earlier, down(killed)),
+      ),
+      downFor('c', 30_000),
+    ),
+    says: waits('WaitingForVoters'),
+  },
+  'no early restart while the rollout is paused': {
+    given: observed(withC(), downFor('c', 30_000), withSpec({ rollout: { paused: true } })),
+    says: waits('RolloutPaused'),
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+  },
+});
+
+const today = pod({ podHash: observed().members[0]?.pod?.podHash ?? '' });
+const madeAt = (ago: number): MemberModifier => pod({ createdAt: moment - ago });
+const fateIn = (o: Observed) => o.members.flatMap((m) => leavingOf(o, m)?.kind ?? [])[0];
+
+test.each([
+  { title: 'that was down before its new Pod', since: 300_000, made: 285_000, fate: 'Dead' },
+  { title: 'that worked until its new Pod', since: 300_000, made: 285_001, fate: undefined },
+  { title: 'that has not been down for long enough', since: 299_999, made: 100_000, fate: undefined },
+])('with a spec that no other member has, a member $title is $fate', ({ since, made, fate }) => {
+  const o = observed(withC(today, madeAt(made)), downFor('c', since));
+  expect(fateIn(o)).toBe(fate);
+});
+
+test('a member without a Pod still counts as down', () => {
+  expect(fateIn(observed(withC(noPod()), downFor('c', 300_000)))).toBe('Dead');
+});

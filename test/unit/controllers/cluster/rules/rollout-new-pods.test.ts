@@ -1,0 +1,116 @@
+// A change that needs new Pods: the next member restarts before the kubelet reports Ready.
+import type { V1PodDisruptionBudgetStatus } from '@kubernetes/client-node';
+import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import type { Raw } from '../../../../../src/kube/objects.ts';
+import { nodeIs } from '../../../../support/builders/fates.ts';
+import { members, observed, pod, running, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
+import { now, old, restarts, waits } from '../../../../support/builders/rollouts.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const probed = pod({ ready: false });
+const notReady = pod({ ready: false, containersReady: false });
+
+type Counts = Partial<Raw<V1PodDisruptionBudgetStatus>>;
+
+/** By default one of three Pods is not Ready. */
+const budget =
+  (counts: Counts = {}): Modifier =>
+  (o) => {
+    const status = { currentHealthy: 2, desiredHealthy: 2, expectedPods: 3, disruptionsAllowed: 0, ...counts };
+    return o.budget === undefined ? o : { ...o, budget: { ...o.budget, status } };
+  };
+const disrupted = (...names: readonly string[]): Counts => ({
+  currentHealthy: 1,
+  disruptedPods: Object.fromEntries(names.map((name) => [name, '2026-01-01T00:00:00Z'])),
+});
+
+const frozen = waits('WaitingForBudget');
+const third = (...steps: readonly string[]) => ({ ...restarts('shop-bbbbb'), steps });
+const last = members(old('b'), now('a', notReady), now('c'));
+
+const waitsForFirst = waits('RollingOut');
+
+const cordoned = { cordoned: true };
+
+table(rollout, {
+  'a member on a cordoned node is last': {
+    given: observed(members(old('a'), old('b'), old('c')), nodeIs('b', cordoned)),
+    says: restarts('shop-ccccc'),
+  },
+  'a member on a cordoned node does not restart: its new Pod finds no node': {
+    given: observed(members(now('c'), old('a'), now('b')), nodeIs('a', cordoned)),
+    says: waits('WaitingForNode'),
+    names: ['shop-aaaaa'],
+    commands: ['kubectl uncordon node-a'],
+  },
+  'the first member with the new spec answers at the port of the probes, so the next one restarts': {
+    given: observed(members(old('b'), now('a', notReady), old('c')), budget()),
+    says: { ...restarts('shop-bbbbb'), steps: ['CountDisruption shop-bbbbb'] },
+    mentions: ['2 of 3'],
+  },
+  'without an answer there, its probes must succeed': {
+    given: observed(members(old('b'), now('a', notReady, running({ raftAppliedIndex: 1000 })), old('c')), budget()),
+    says: waitsForFirst,
+    names: ['shop-aaaaa'],
+    mentions: ['1 of 3'],
+  },
+  'its probes must succeed if others have added containers': {
+    given: observed(members(old('b'), now('a', notReady, pod({ needsProbes: true })), old('c')), budget()),
+    says: waitsForFirst,
+  },
+  'one of two members restarts only while the other one is Ready': {
+    given: observed(members(old('b'), now('a', notReady)), withSpec({ size: 2 }), budget({ currentHealthy: 1 })),
+    says: waits('RollingOut'),
+    mentions: ['1 of 2'],
+  },
+  'the operator does not wait until the kubelet reports Ready': {
+    given: observed(members(now('a', probed), old('b'), old('c')), budget()),
+    says: { ...restarts('shop-bbbbb'), steps: ['CountDisruption shop-bbbbb'] },
+  },
+  'no restart while clients reach no other member': {
+    given: observed(members(now('a', notReady), old('b'), now('c', probed)), budget({ currentHealthy: 1 })),
+    says: frozen,
+    names: ['shop-bbbbb'],
+  },
+  'after that, the operator first counts the disruption': {
+    given: observed(last, budget()),
+    says: third('CountDisruption shop-bbbbb'),
+    mentions: ['3 of 3'],
+  },
+  'a counted Pod is deleted': {
+    given: observed(last, budget(disrupted('shop-bbbbb'))),
+    says: third('DeletePod shop-bbbbb'),
+  },
+  'a counted Pod is deleted also if the others are Ready meanwhile': {
+    given: observed(members(old('b'), now('a'), now('c')), budget({ ...disrupted('shop-bbbbb'), currentHealthy: 2 })),
+    says: third('DeletePod shop-bbbbb'),
+  },
+  'a counted Pod goes first, also if the order of the members has changed since': {
+    given: observed(members(now('a', probed), old('b'), old('c')), budget(disrupted('shop-ccccc'))),
+    says: { ...restarts('shop-ccccc'), steps: ['DeletePod shop-ccccc'] },
+  },
+  'a counted Pod stays while another member is not well': {
+    given: observed(
+      members(old('b'), now('a', notReady, pod({ deleting: true })), now('c')),
+      budget(disrupted('shop-bbbbb')),
+    ),
+    says: waits('RollingOut'),
+    mentions: ['2 of 3'],
+  },
+  'no restart while another Pod is being evicted': {
+    given: observed(last, budget(disrupted('shop-ccccc'))),
+    says: frozen,
+  },
+  'no restart while another Pod is counted, too': {
+    given: observed(last, budget(disrupted('shop-bbbbb', 'shop-ccccc'))),
+    says: frozen,
+  },
+  'no restart while the budget counts fewer Pods than are Ready': {
+    given: observed(last, budget({ currentHealthy: 1 })),
+    says: frozen,
+  },
+  'an eviction if the budget allows one': {
+    given: observed(last, budget({ disruptionsAllowed: 1 })),
+    says: third('EvictPod shop-bbbbb'),
+  },
+});

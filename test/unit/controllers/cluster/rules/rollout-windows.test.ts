@@ -1,0 +1,117 @@
+// Changes wait for a maintenance window before each member. Repairs do not wait.
+import { rollout } from '../../../../../src/controllers/cluster/rules/change/rollout.ts';
+import { connectedTo, since } from '../../../../support/builders/fates.ts';
+import {
+  held,
+  latched,
+  learner,
+  member,
+  members,
+  noClaim,
+  noPod,
+  observed,
+  running,
+  unreachable,
+  voter,
+  withSpec,
+  type MemberModifier,
+} from '../../../../support/builders/observed.ts';
+import {
+  others,
+  earlier,
+  now,
+  old,
+  all,
+  restarts,
+  waits,
+  windows,
+  closedUntil2,
+} from '../../../../support/builders/rollouts.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const inMemory = (short: string, ...modifiers: readonly MemberModifier[]) =>
+  member(
+    short,
+    noClaim(),
+    voter(),
+    latched({ version: '3.6.16' }),
+    connectedTo(...others(short)),
+    earlier,
+    ...modifiers,
+  );
+
+table(rollout, {
+  'no restart outside maintenance windows': {
+    given: observed(closedUntil2, all),
+    says: waits('WaitingForWindow'),
+    names: ['shop-aaaaa', 'shop-bbbbb', 'shop-ccccc'],
+    mentions: ['2026-01-01T02:00:00Z'],
+    waitsMs: 7_200_000,
+  },
+  'the rollout stops between two members when the window closes': {
+    given: observed(closedUntil2, members(old('a'), now('b'), old('c'))),
+    says: waits('WaitingForWindow'),
+    names: ['shop-aaaaa', 'shop-ccccc'],
+    mentions: ['2026-01-01T02:00:00Z'],
+    waitsMs: 7_200_000,
+  },
+  'waits for the last restarted member, not for the window': {
+    given: observed(closedUntil2, members(old('a'), now('b', unreachable()), old('c'))),
+    says: waits('RollingOut'),
+    names: ['shop-bbbbb'],
+  },
+  'members restart while a window is open': {
+    given: observed(windows('0 0 * * *'), all),
+    says: restarts('shop-bbbbb'),
+  },
+  'a member that does not work restarts at once': {
+    given: observed(
+      closedUntil2,
+      members(old('a'), old('b'), old('c', running({ linearizable: false, linearizableError: 'it hangs' }))),
+      since('unwell c1', 30_000),
+    ),
+    says: { kind: 'act', reason: 'RestartingMember', steps: ['DeletePod shop-ccccc'] },
+  },
+  'a window that never opens': {
+    given: observed(windows('0 0 30 2 *'), all),
+    says: waits('WaitingForWindow'),
+    printed: true,
+  },
+  'an unfinished downgrade stops new members until the window opens': {
+    given: observed(
+      closedUntil2,
+      members(old('a', running({ downgradeTo: '3.5', activePeers: ['b1', 'c1'] })), old('b'), old('c')),
+    ),
+    says: waits('WaitingForWindow'),
+    waitsMs: 7_200_000,
+    printed: true,
+  },
+  'the only voter waits for a window': {
+    given: observed(withSpec({ size: 1 }), closedUntil2, members(member('a', voter(), earlier))),
+    says: waits('WaitingForWindow'),
+    names: ['shop-aaaaa'],
+    mentions: ['2026-01-01T02:00:00Z'],
+    waitsMs: 7_200_000,
+  },
+  'a replacement that has started does not wait': {
+    given: observed(
+      withSpec({ size: 1 }),
+      closedUntil2,
+      members(member('a', voter(), earlier), member('d', learner())),
+    ),
+  },
+  'the replacement of a lost member does not start a rollout': {
+    given: observed(
+      withSpec({ storage: { medium: 'Memory' } }),
+      closedUntil2,
+      members(
+        inMemory('a'),
+        inMemory('b'),
+        { ...inMemory('c', noPod()), claimGone: true, podGone: true },
+        member('d', noClaim(), held()),
+      ),
+    ),
+    says: waits('WaitingToRestart'),
+    names: ['shop-aaaaa', 'shop-bbbbb'],
+  },
+});

@@ -1,0 +1,213 @@
+// New members are prepared side by side, and join etcd one after another.
+import { scale } from '../../../../../src/controllers/cluster/rules/members/scale.ts';
+import {
+  claim,
+  down,
+  held,
+  latched,
+  learner,
+  member,
+  members,
+  nameOf,
+  noPod,
+  noService,
+  observed,
+  pending,
+  pod,
+  running,
+  voter,
+  withSpec,
+  withStatus,
+  withoutQuorum,
+} from '../../../../support/builders/observed.ts';
+import { claimOfNamesake, lostVoter, nodeIs, since } from '../../../../support/builders/fates.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const two = [member('a', voter()), member('b', voter())];
+const three = [member('a', voter()), member('b', voter()), member('c', voter())];
+
+/** The steps that create these members. */
+const creationOf = (...shorts: readonly string[]): readonly string[] =>
+  shorts.flatMap((short) => ['CreateClaim', 'ApplyService', 'CreatePod'].map((kind) => `${kind} ${nameOf(short)}`));
+
+table(scale, {
+  'as many members as wanted': {
+    given: observed(),
+  },
+  'all new members are created at once': {
+    given: observed(withSpec({ size: 5 })),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v', 'w') },
+  },
+  'an interrupted creation continues with the planned names': {
+    given: observed(
+      withSpec({ size: 5 }),
+      withStatus({
+        step: { kind: 'CreateClaim', target: `${nameOf('d')},${nameOf('e')}`, sinceTime: '2026-01-01T00:00:00Z' },
+      }),
+    ),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('d', 'e') },
+  },
+  'a planned member that exists is not created again': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(...three, member('d', noPod())),
+      withStatus({
+        step: { kind: 'CreateClaim', target: `${nameOf('d')},${nameOf('e')}`, sinceTime: '2026-01-01T00:00:00Z' },
+      }),
+    ),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('e') },
+  },
+  'a new member that is not ready does not join etcd': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(...three, member('d', pending('ErrImagePull: manifest unknown')), member('e')),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+    names: ['shop-ddddd', 'shop-eeeee'],
+  },
+  'a ready member joins while another one is not ready': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(...three, member('d', pending('ErrImagePull')), member('e', held())),
+    ),
+    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-eeeee'] },
+  },
+  'no member joins while there is a learner': {
+    given: observed(withSpec({ size: 5 }), members(...three, member('d', learner()), member('e', held()))),
+  },
+  'no member joins while a voter is down': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(
+        member('a', voter()),
+        member('b', voter()),
+        member('c', voter(), down()),
+        member('d', held()),
+        member('e', held()),
+      ),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-ccccc', 'shop-ddddd'],
+  },
+  'a new member beyond the wanted size is deleted': {
+    given: observed(members(...three, member('d', held()))),
+    says: {
+      kind: 'act',
+      reason: 'RemovingSpareMembers',
+      steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
+    },
+    printed: true,
+  },
+  'of two new members the one that is not ready is deleted': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(...three, member('d', voter()), member('e', held()), member('f', pending('no node'))),
+    ),
+    says: {
+      kind: 'act',
+      reason: 'RemovingSpareMembers',
+      steps: ['DeletePod shop-fffff', 'DeleteService shop-fffff', 'DeleteClaim shop-fffff'],
+    },
+  },
+  'a learner that becomes a voter counts, so a new member beside it is deleted': {
+    given: observed(members(member('a', voter()), member('b', voter()), member('c', learner()), member('d', held()))),
+    says: {
+      kind: 'act',
+      reason: 'RemovingSpareMembers',
+      steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
+    },
+  },
+  'a new member on a dead node is deleted': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(...three, member('d', held()), member('e', held())),
+      nodeIs('d', { ready: false }),
+      since(`stranded ${nameOf('d')}`, 30_000),
+    ),
+    says: {
+      kind: 'act',
+      reason: 'RemovingSpareMembers',
+      steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd', 'DeleteClaim shop-ddddd'],
+    },
+    printed: true,
+  },
+  'a new member on a dead node stays for half a minute': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(...three, member('d', held()), member('e', pending('no node'))),
+      nodeIs('d', { ready: false }),
+      since(`stranded ${nameOf('d')}`, 29_999),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForMembers', holds: [] },
+  },
+  'a lost voter gets a replacement': {
+    given: observed(members(...two, lostVoter('c'))),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+    names: ['shop-ccccc', 'shop-vvvvv'],
+  },
+  'a voter whose PVC is being deleted gets a replacement while it serves': {
+    given: observed(members(...two, member('c', voter(), claim({ deleting: true })))),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+  },
+  'the replacement joins as a learner beside it': {
+    given: observed(members(...two, member('c', voter(), claim({ deleting: true })), member('d', held()))),
+    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-ddddd'] },
+  },
+  'names of an earlier cluster are not used again': {
+    given: observed(withSpec({ size: 5 }), (o) => ({ ...o, retained: [claimOfNamesake(nameOf('v'))] })),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('w', 'x') },
+  },
+  'with one of five voters down, a recent etcd accepts a learner': {
+    given: observed(
+      withSpec({ size: 7 }),
+      members(...three, member('d', voter()), member('e', voter(), down()), member('f', held()), member('g', held())),
+    ),
+    says: { kind: 'act', reason: 'AddingLearner', steps: ['AddLearner shop-fffff'] },
+  },
+  'with one of five voters down, an old etcd accepts no learner': {
+    given: observed(
+      withSpec({ size: 7 }),
+      members(
+        ...three,
+        member('d', voter(), running({ version: '3.5.29' })),
+        member('e', voter(), down()),
+        member('f', held()),
+        member('g', held()),
+      ),
+    ),
+    says: { kind: 'wait', reason: 'WaitingForVoters', holds: [] },
+    names: ['shop-eeeee', 'shop-fffff'],
+  },
+  'an invalid spec does not change the size': {
+    given: observed(withSpec({ size: 4 }), withStatus({ wantedSize: 3 })),
+  },
+  'with an invalid spec lost members are still replaced': {
+    given: observed(withSpec({ size: 4 }), withStatus({ wantedSize: 3 }), members(...two, lostVoter('c'))),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+  },
+  'a new member whose PVC is being deleted is deleted': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(...three, member('d', held(), claim({ deleting: true })), member('e', held())),
+    ),
+    says: { kind: 'act', reason: 'RemovingSpareMembers', steps: ['DeletePod shop-ddddd', 'DeleteService shop-ddddd'] },
+  },
+  'when its Pod is being deleted too, another member is created': {
+    given: observed(
+      withSpec({ size: 5 }),
+      members(
+        ...three,
+        member('d', held(), pod({ deleting: true }), claim({ deleting: true }), noService()),
+        member('e', held()),
+      ),
+    ),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+  },
+  'a member that was removed by hand does not join again': {
+    given: observed(withSpec({ size: 5 }), members(...three, member('d', latched(), held()), member('e', held()))),
+    says: { kind: 'act', reason: 'CreatingMembers', steps: creationOf('v') },
+  },
+  'without a membership list nothing is scaled': {
+    given: observed(withSpec({ size: 5 }), withoutQuorum),
+  },
+});

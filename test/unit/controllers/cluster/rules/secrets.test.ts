@@ -1,0 +1,25 @@
+// Secrets for TLS that are wrong while the members still have good certificates.
+import { secrets } from '../../../../../src/controllers/cluster/rules/upkeep/secrets.ts';
+import { tlsSpec } from '../../../../support/loop/certificates.ts';
+import { observed, withSpec, type Modifier } from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const tls = tlsSpec('Require', 'Require');
+const problem = 'Members cannot use Secret theirs: ca.crt has no CA.';
+const certificates =
+  (authority: string, ...problems: readonly string[]): Modifier =>
+  (o) => ({
+    ...o,
+    certificates: { peer: authority, client: authority, ...(problems.length === 0 ? {} : { problems }) },
+  });
+
+table(secrets, {
+  'all is well': { given: observed(withSpec({ tls }), certificates('a CA')) },
+  'a Secret of others is wrong': {
+    given: observed(withSpec({ tls }), certificates('a CA', problem)),
+    says: { kind: 'stalled', reason: 'WrongSecret', holds: [] },
+  },
+  'the rule `certificates` says it while there is no certificate': {
+    given: observed(withSpec({ tls }), certificates('', problem)),
+  },
+});

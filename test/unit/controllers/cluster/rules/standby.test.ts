@@ -1,0 +1,26 @@
+// While a cluster is a copy, no rule is asked that needs a leader of its own.
+import { expect, test } from '@jest/globals';
+import { planAside, planCluster, rules, rulesWithout } from '../../../../../src/controllers/cluster/plan.ts';
+import { standby } from '../../../../../src/controllers/cluster/rules/objects/standby.ts';
+import { observationsOfBirth, withStandby } from '../../../../support/loop/copies.ts';
+import { observed } from '../../../../support/builders/observed.ts';
+import { table } from '../../../../support/rule-table.ts';
+
+const follows = (await observationsOfBirth())('Following');
+const holding = { kind: 'wait', reason: 'Following', holds: rulesWithout(['own leader']) } as const;
+
+table(standby, {
+  'a cluster without standby': { given: observed() },
+  'a copy': { given: follows, says: holding, printed: true },
+  'until the members have taken over': { given: withStandby(follows, { phase: 'TakingOver' }), says: holding },
+  'and no longer': { given: withStandby(follows, { phase: 'TakenOver' }) },
+});
+
+test('the rules about quorum, recovery, restores, space, users and members are not asked', () => {
+  const asked = rules.map(({ name }) => name).filter((name) => !holding.holds.includes(name));
+  const dangerous = ['restore-in-place', 'first-members', 'bootstrap', 'restore', 'integrity', 'quorum', 'lockout'];
+  const more = ['recover-quorum', 'alarms', 'space', 'login', 'roles', 'scale', 'departures', 'authentication'];
+  expect(asked.filter((name) => [...dangerous, ...more, 'rollout', 'leftovers'].includes(name))).toEqual([]);
+  expect(planCluster(follows)).toMatchObject({ kind: 'settled', reason: 'Following' });
+  expect(planAside(follows, planCluster(follows))).toBeUndefined();
+});

@@ -1,0 +1,150 @@
+// The whole loop against fakes: the operator adds and removes labels, annotations and fields of the spec, and changes nothing else.
+import { expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import {
+  budgets,
+  claims,
+  configMaps,
+  pods,
+  services,
+  type Kind,
+  type KubeObject,
+} from '../../../../src/kube/objects.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import { untilSettled } from '../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+
+async function settledAt(size: number): Promise<{ ground: Ground; operator: Operator }> {
+  const ground = new Ground();
+  const operator = new Operator(ground);
+  await ground.create(size);
+  await untilSettled(ground, operator);
+  return { ground, operator };
+}
+
+async function change(ground: Ground, spec: object): Promise<void> {
+  await ground.others.patch(etcdClusters, at, { spec });
+}
+
+const given = {
+  storage: { claimLabels: { team: 'a' }, claimAnnotations: { note: 'x' } },
+  service: { type: 'LoadBalancer', labels: { team: 'a' }, externalTrafficPolicy: 'Local' },
+};
+
+const takenBack = {
+  storage: { claimLabels: null, claimAnnotations: { note: null } },
+  service: { type: 'ClusterIP', labels: { team: null }, externalTrafficPolicy: null },
+};
+
+async function objects(ground: Ground) {
+  const clean = ({ metadata, ...rest }: KubeObject) => ({
+    ...rest,
+    metadata: { ...metadata, annotations: { ...metadata?.annotations }, resourceVersion: '' },
+  });
+  const [{ items: ofClaims }, { items: ofServices }] = [
+    await ground.others.list(claims, {}),
+    await ground.others.list(services, {}),
+  ];
+  return [...ofClaims, ...ofServices].map(clean);
+}
+
+const uids = async (ground: Ground) => (await ground.others.list(pods, {})).items.map(({ metadata }) => metadata?.uid);
+
+test('labels change without a restart, and the notes about members stay', async () => {
+  const { ground, operator } = await settledAt(3);
+  const [before, members] = [await objects(ground), await uids(ground)];
+  await change(ground, given);
+  await untilSettled(ground, operator);
+  for (const claim of (await ground.others.list(claims, {})).items) {
+    expect(claim.metadata).toMatchObject({ labels: { team: 'a' }, annotations: { note: 'x' } });
+  }
+  const client = await ground.others.get(services, { ...at, name: 'shop-client' });
+  expect(client).toMatchObject({
+    metadata: { labels: { team: 'a' } },
+    spec: { externalTrafficPolicy: 'Local', type: 'LoadBalancer' },
+  });
+
+  await change(ground, takenBack);
+  await untilSettled(ground, operator);
+  expect(await objects(ground)).toEqual(before);
+  expect(await uids(ground)).toEqual(members);
+});
+
+const allKinds: readonly Kind<KubeObject>[] = [pods, services, configMaps, budgets, claims];
+
+test('all objects get the inherited labels and lose them again, except PVCs, and no member restarts', async () => {
+  const { ground, operator } = await settledAt(3);
+  const members = await uids(ground);
+  const labelled = async () => {
+    const lists = await Promise.all(allKinds.map((kind) => ground.others.list(kind, {})));
+    const all = lists.flatMap(({ items }) => items);
+    return [all.length, all.filter(({ metadata }) => /team.*given/.test(JSON.stringify(metadata))).length];
+  };
+  await change(ground, { inheritedMetadata: { labels: { team: 'a' }, annotations: { note: 'x' } } });
+  await untilSettled(ground, operator);
+  // 3 Pods, 5 Services, 3 ConfigMaps, 1 budget, and 3 PVCs.
+  expect(await labelled()).toEqual([15, 12]);
+  await change(ground, { inheritedMetadata: null });
+  await untilSettled(ground, operator);
+  expect(await labelled()).toEqual([15, 0]);
+  expect(await uids(ground)).toEqual(members);
+});
+
+test('new objects have the inherited labels from the start, because a policy can require them', async () => {
+  const ground = new Ground();
+  const unlabelled = new Set<string>();
+  const operator = new Operator(ground, async (write, go) => {
+    const made = await go();
+    if (write.startsWith('create ') && !JSON.stringify(made).includes('"team":"a"')) unlabelled.add(write);
+    return made;
+  });
+  await ground.create(3);
+  await change(ground, { inheritedMetadata: { labels: { team: 'a' } } });
+  await untilSettled(ground, operator);
+  // Pods that check the new image come first.
+  await change(ground, { version: '3.7.3' });
+  await untilSettled(ground, operator);
+  expect([...unlabelled]).toEqual(['create PersistentVolumeClaim']);
+  expect(operator.writes.filter((write) => write === 'create Pod').length).toBeGreaterThan(3);
+});
+
+test('the operator also removes fields that an object was created with', async () => {
+  const ground = new Ground();
+  const operator = new Operator(ground);
+  await ground.create(1);
+  await change(ground, given);
+  await untilSettled(ground, operator);
+  await change(ground, takenBack);
+  await untilSettled(ground, operator);
+  for (const { metadata } of await objects(ground)) expect(JSON.stringify(metadata)).not.toMatch(/team|note|given/);
+});
+
+test('if Kubernetes refuses a load balancer, the operator still scales and repairs', async () => {
+  const { ground } = await settledAt(1);
+  const refused: string[] = [];
+  const operator = new Operator(ground, (write, go) => {
+    if (write !== 'patch Service') return go();
+    refused.push(write);
+    return Promise.reject(new KubeError('Forbidden', 'exceeded quota'));
+  });
+  await change(ground, { ...given, size: 3 });
+  for (let i = 0; i < 60; i += 1) {
+    await operator.pass();
+    await ground.moves();
+  }
+  const { status } = await ground.cluster();
+  expect(status).toMatchObject({ size: 3, readyMembers: 3, plan: { reason: 'ApplyingServices' } });
+  expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Degraded', reason: 'Forbidden' }));
+  expect(refused.length).toBeGreaterThan(1);
+});
+
+test('with an older CRD without these fields the cluster still works', async () => {
+  const { ground, operator } = await settledAt(1);
+  const before = await uids(ground);
+  const older = { service: null, recovery: null, disruptionBudget: null, deletionProtection: null };
+  await change(ground, { ...older, storage: { retention: null } });
+  await ground.deletePods();
+  await untilSettled(ground, operator);
+  expect(await uids(ground)).toHaveLength(1);
+  expect(await uids(ground)).not.toEqual(before);
+});

@@ -1,0 +1,214 @@
+// The snapshots that the operator takes for a history, and deletes again.
+import { describe, expect, test } from '@jest/globals';
+import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { labels } from '../../../../src/crd/labels.ts';
+import { rfc3339 } from '../../../../src/values/time.ts';
+import {
+  at,
+  condition,
+  day,
+  Histories,
+  hour,
+  manifestOf,
+  minute,
+  recording,
+  turnedOn,
+  type HistoryGround,
+  type Said,
+} from '../../../support/loop/history.ts';
+import { destination, Snapshots } from '../../../support/loop/snapshots.ts';
+
+const count = async (ground: HistoryGround): Promise<number> => (await ground.bases()).length;
+
+const replaying = (ground: HistoryGround, transactions: number, bytes = 1): Said => ({
+  newestBase: { manifest: manifestOf('first', ground.begin), time: rfc3339(ground.begin), transactions, bytes },
+});
+
+const asking = (since: number): Said => ({ needsBaseSince: rfc3339(since), newestBase: undefined });
+
+test('the first base follows the start of the recorder', async () => {
+  const { ground, histories } = await turnedOn();
+  await histories.pass();
+  await histories.pass();
+  expect(await count(ground)).toBe(0);
+  await ground.says({ ...asking(ground.now), from: undefined, until: undefined });
+  await histories.pass();
+  expect(await ground.bases()).toMatchObject([{ spec: { clusterName: 'shop', deletionPolicy: 'Delete' } }]);
+  expect((await ground.bases())[0]?.metadata?.ownerReferences).toBeUndefined();
+});
+
+test.each<[string, number, (ground: HistoryGround) => Said, number]>([
+  ['none while all is well', 23 * hour, () => ({}), 0],
+  ['one after a day', day + 1_000, () => ({}), 1],
+  ['one for a new part', minute, (g) => asking(g.now), 1],
+  ['none for a time that has not come on this clock', minute, (g) => asking(g.now + minute), 0],
+  ['none for a short replay', hour, (g) => replaying(g, 1_400_000), 0],
+  ['one for a long replay', hour, (g) => replaying(g, 1_600_000), 1],
+  ['one for a replay of large values', hour, (g) => replaying(g, 10_000, 4e9), 1],
+])('%s, also with another operator, and while the recorder has not found it yet', async (_, ms, said, wanted) => {
+  const { ground, histories } = await recording();
+  ground.now += ms;
+  await ground.says(said(ground));
+  await Promise.all([histories.pass(), new Histories(ground).pass()]);
+  await histories.pass();
+  await ground.complete();
+  await new Histories(ground).pass();
+  expect([await count(ground), histories.errors]).toEqual([wanted, []]);
+});
+
+test('a snapshot follows at once when a member had other data', async () => {
+  const { ground, histories } = await recording();
+  ground.now += hour;
+  const member = { name: 'shop-b', id: '2a', equalRevision: '7' };
+  await ground.report({ integrity: { divergent: [{ ...member, time: rfc3339(ground.now) }] } });
+  await histories.pass();
+  expect(await count(ground)).toBe(1);
+  await ground.complete();
+  ground.now += hour;
+  await histories.pass();
+  expect(await count(ground)).toBe(1);
+});
+
+test('a recorder that never starts leaves a snapshot for each day', async () => {
+  const { ground, histories } = await turnedOn();
+  for (let hours = 0; hours < 60; hours += 1) {
+    await histories.pass();
+    await ground.complete();
+    ground.now += hour;
+  }
+  expect(await count(ground)).toBe(3);
+});
+
+test('snapshots that the recorder never finds become rare', async () => {
+  const { ground, histories } = await recording();
+  const said = asking(ground.now);
+  for (let minutes = 0; minutes < 120; minutes += 1) {
+    await ground.says(said);
+    await histories.pass();
+    await ground.complete();
+    ground.now += minute;
+  }
+  expect(await count(ground)).toBe(5);
+});
+
+test('a base that has failed gets a successor, and then goes', async () => {
+  const { ground, histories } = await recording();
+  await ground.says(asking(ground.now));
+  await histories.pass();
+  ground.now += hour;
+  await ground.complete({ result: 'Failed' });
+  await histories.pass();
+  await histories.pass();
+  expect((await ground.bases()).map(({ status }) => status?.result)).toEqual([undefined]);
+});
+
+test.each<[string, object, number]>([
+  ['counts', {}, 0],
+  ['does not count in another store', { location: { destination: { type: 'S3' }, manifest: 'prod/shop/a' } }, 1],
+  ['does not count under another prefix', { location: { destination, manifest: 'x/prod/shop/a' } }, 1],
+  ['does not count with another cluster ID', { clusterID: 'beef' }, 1],
+  ['does not count with wrong data', { contains: ['Corrupt'] }, 1],
+  ['does not count from before the new part', { startTime: rfc3339(0) }, 1],
+  ['counts while it runs', { result: null, incompleteLocation: { destination, manifest: 'prod/shop/a' } }, 0],
+  ['does not count while it waits', { result: null }, 1],
+])('the snapshot of a person %s', async (_, status, wanted) => {
+  const { ground, histories } = await recording();
+  await ground.says(asking(ground.now));
+  await ground.create();
+  await ground.complete(status);
+  await histories.pass();
+  expect(await count(ground)).toBe(wanted);
+});
+
+test.each([
+  [['age1offline'], 1],
+  [['age1offline', 'age1online'], 0],
+])('beside a daily snapshot for %j, the operator takes %i bases', async (recipients, wanted) => {
+  const { ground, histories } = await recording();
+  await ground.edit({ backup: { encryption: { recipients: ['age1online'] } } });
+  await histories.pass();
+  ground.now += day + minute;
+  await ground.says();
+  await ground.create({ encryption: { recipients } });
+  await ground.complete();
+  await histories.pass();
+  expect(await count(ground)).toBe(wanted);
+});
+
+test('a snapshot whose data has left the store is not Ready until the data is back', async () => {
+  const { ground, histories } = await recording();
+  const snapshots = new Snapshots(ground);
+  await ground.create();
+  await ground.complete({ observedGeneration: 1, conditions: [condition('Ready', 'True', 'SnapshotComplete')] });
+  const readyWith = async (ids: readonly string[], afterMs: number) => {
+    ground.now += afterMs;
+    await ground.says({ storedSnapshots: { time: rfc3339(ground.now), ids } });
+    await histories.pass();
+    await snapshots.pass();
+    const { status } = await ground.others.get(etcdSnapshots, { ...at, name: 'first' });
+    const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+    return `${status?.result} ${ready?.status} ${ready?.reason}`;
+  };
+  // The recorder has possibly listed the store before the snapshot was complete.
+  expect(await readyWith([], 1_000)).toBe('Succeeded True SnapshotComplete');
+  expect(await readyWith([], minute)).toBe('Succeeded False SnapshotNotFound');
+  expect(await readyWith(['0123abcd'], minute)).toBe('Succeeded True SnapshotComplete');
+});
+
+describe('deletion', () => {
+  /** Bases of five days in a row. The recorder needs those from the second day on, and the status says so. */
+  async function afterDays() {
+    const { ground, histories } = await recording();
+    const manifests: string[] = [];
+    for (let days = 0; days < 5; days += 1) {
+      ground.now += day + minute;
+      await ground.says();
+      await histories.pass();
+      manifests.push(await ground.complete());
+    }
+    const [oldest = '', oldestBase = ''] = manifests;
+    await ground.says({ oldestBase });
+    await ground.report({ backup: { oldestBase } });
+    const passes = async (): Promise<number> => {
+      for (let times = 0; times < 4; times += 1) await histories.pass();
+      return count(ground);
+    };
+    return { ground, passes, oldest, manifests };
+  }
+
+  test('the operator never deletes the base of the oldest moment', async () => {
+    const { ground, passes, manifests } = await afterDays();
+    await passes();
+    expect((await ground.bases()).map(({ status }) => status?.location?.manifest)).toEqual(manifests.slice(1));
+  });
+
+  type Days = Awaited<ReturnType<typeof afterDays>>;
+  const firstName = async ({ ground }: Days) => ({ ...at, name: (await ground.bases())[0]?.metadata?.name ?? '' });
+
+  test.each<[string, (days: Days) => Promise<unknown>]>([
+    ['the recorder names it', ({ ground, oldest }) => ground.says({ oldestBase: oldest })],
+    ['the status names it', ({ ground, oldest }) => ground.report({ backup: { oldestBase: oldest } })],
+    ['the recorder names none', ({ ground }) => ground.says({ oldestBase: undefined })],
+    ['the recorder has an earlier keep', ({ ground }) => ground.edit({ backup: { history: { keep: '80h' } } })],
+    [
+      'the newest stored write is not `keep` later',
+      ({ ground, manifests }) => ground.says({ oldestBase: manifests[1], until: rfc3339(ground.begin + 2 * day) }),
+    ],
+    [
+      'it has the label keep',
+      async (days) =>
+        days.ground.others.patch(etcdSnapshots, await firstName(days), { metadata: { labels: { [labels.keep]: '' } } }),
+    ],
+    [
+      'it is of a deleted cluster with the same name',
+      async (days) => {
+        const patch = { metadata: {}, status: { clusterID: 'beef' } };
+        await days.ground.others.patch(etcdSnapshots, await firstName(days), patch, 'status');
+      },
+    ],
+  ])('a base stays while %s', async (_, change) => {
+    const days = await afterDays();
+    await change(days);
+    expect(await days.passes()).toBe(5);
+  });
+});

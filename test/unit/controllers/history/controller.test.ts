@@ -1,0 +1,51 @@
+// The running controller of histories: which changes start a pass.
+import { afterEach, expect, test } from '@jest/globals';
+import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
+import { startHistories } from '../../../../src/controllers/history/controller.ts';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { createLog } from '../../../../src/process/log.ts';
+import { createMetrics } from '../../../../src/process/metrics.ts';
+import { agents } from '../../../support/builders/agents.ts';
+import { history, recording, turnedOn, type HistoryGround } from '../../../support/loop/history.ts';
+import { exampleSpec } from '../cluster/desired/example.ts';
+
+let controller: ReturnType<typeof startHistories> | undefined;
+afterEach(() => controller?.stop());
+
+function start({ kube }: HistoryGround) {
+  const [metrics, asked, waiting] = [createMetrics(), new Set<string>(), new Map<string, () => void>()];
+  controller = startHistories({
+    kube,
+    writer: kube,
+    agents,
+    namespaces: [],
+    budgets: budgetsWithin(),
+    worksIn: (namespace) => Promise.resolve(asked.add(namespace).has(namespace)),
+    mayWrite: () => undefined,
+    events: { record: (_, { reason }) => waiting.get(reason)?.(), flush: () => Promise.resolve() },
+    log: createLog('silent'),
+    metrics,
+  });
+  const event = (reason: string) => new Promise<void>((resolve) => void waiting.set(reason, resolve));
+  return { event, asked, metrics: () => metrics.registry.metrics() };
+}
+
+test('a cluster without the field gets no pass, and one with it has metrics until the field goes', async () => {
+  const { ground } = await turnedOn();
+  await ground.others.create(etcdClusters, { metadata: { namespace: 'a', name: 'plain' }, spec: exampleSpec() });
+  const { event, asked, metrics } = start(ground);
+  await event('AgentNotStarted');
+  const series = 'etcd_operator_cluster_history_interval_seconds{namespace="prod",name="shop"} 2';
+  expect(await metrics()).toContain(series);
+  await Promise.all([event('HistoryStopped'), ground.edit({ backup: { history: null } })]);
+  expect(await metrics()).not.toContain(series);
+  await Promise.all([event('AgentNotStarted'), ground.edit({ backup: { history } })]);
+  expect([...asked]).toEqual(['prod']);
+});
+
+test('the recorder also goes if the field was removed while no operator ran', async () => {
+  const { ground } = await recording();
+  await ground.edit({ backup: { history: null } });
+  await start(ground).event('HistoryStopped');
+  expect(await ground.recorder()).toBeUndefined();
+});

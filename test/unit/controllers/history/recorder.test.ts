@@ -1,0 +1,313 @@
+// The Pod of the recorder, with fakes: one for each cluster with a history, and when it gets a successor.
+import { describe, expect, test } from '@jest/globals';
+import { createAgentPod } from '../../../../src/controllers/agent-pod/create.ts';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { labels } from '../../../../src/crd/labels.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import { claims, pods, secrets, type Pod } from '../../../../src/kube/objects.ts';
+import { rfc3339 } from '../../../../src/values/time.ts';
+import {
+  at,
+  condition,
+  Histories,
+  recording,
+  taskOf,
+  turnedOn,
+  type HistoryGround,
+} from '../../../support/loop/history.ts';
+import { running } from '../../../support/loop/snapshots.ts';
+
+const namesOf = (all: readonly Pod[]) => all.map(({ metadata }) => metadata?.name);
+const uidOf = async (ground: HistoryGround) => (await ground.recorder())?.metadata?.uid;
+const tls = { endpoint: 'https://x:2379', tls: { peerMode: 'Require', clientMode: 'Require' } };
+const store = (more: object) => ({ backup: { destination: { volumeClaim: null, ...more } } });
+
+/** Until a Pod that had to go has a successor. */
+async function settle(ground: HistoryGround, histories: Histories): Promise<void> {
+  await histories.pass();
+  await ground.recordersAre(running);
+  await histories.pass();
+}
+
+test('a cluster gets one recorder, and later passes write nothing', async () => {
+  const { ground, histories } = await recording();
+  await histories.pass();
+  expect([namesOf(await ground.recorders()), histories.writes, histories.errors]).toEqual([['shop-recorder'], [], []]);
+  expect(taskOf(await ground.recorder())).toMatchObject({
+    cluster: { ...at, id: 'cafe' },
+    endpoints: ['http://shop-client.prod.svc:2379'],
+    intervalMs: 2_000,
+    keepMs: 259_200_000,
+  });
+});
+
+test('the recorder has no label by which members are found', async () => {
+  const { ground } = await recording();
+  const its = (await ground.recorder())?.metadata?.labels ?? {};
+  expect([its[labels.cluster], its[labels.clusterUID], its[labels.name]]).toEqual([
+    undefined,
+    undefined,
+    'etcd-history',
+  ]);
+});
+
+test.each<[string, object, readonly string[]]>([
+  ['S3', { s3: { bucket: 'abc', credentialsSecret: 'keys', caSecret: 'ca' } }, ['credentials', 'ca']],
+  ['GCS', { gcs: { bucket: 'abc', credentialsSecret: 'keys' } }, ['credentials']],
+  ['Azure', { azure: { serviceURL: 'https://a.example.com', container: 'abc' } }, []],
+  ['VolumeClaim', { volumeClaim: { claimName: 'other' } }, ['store']],
+])('the recorder can open a store of the type %s', async (type, details, volumes) => {
+  const { ground, histories } = await turnedOn();
+  await ground.edit(store({ type, ...details }));
+  await histories.pass();
+  const pod = await ground.recorder();
+  expect([taskOf(pod).destination.type, pod?.spec?.volumes?.map(({ name }) => name)]).toEqual([type, volumes]);
+});
+
+test('the history is encrypted where the snapshots are', async () => {
+  const { ground, histories } = await recording();
+  await ground.edit({ backup: { encryption: { recipients: ['age1abc'] } } });
+  await settle(ground, histories);
+  expect(taskOf(await ground.recorder()).recipients).toEqual(['age1abc']);
+});
+
+test('restrictDestination replaces no recorder', async () => {
+  const { ground, histories } = await recording();
+  await ground.edit({ backup: { restrictDestination: true } });
+  await histories.pass();
+  expect([histories.writes, histories.errors]).toEqual([[], []]);
+});
+
+describe('a new Pod', () => {
+  const divergent = [{ name: 'shop-b', id: '2a', equalRevision: '7', time: rfc3339(0) }];
+  const newImage = { spec: { containers: [{ name: 'operator', image: 'example.com/etcd-operator:2' }] } };
+
+  test.each<[string, (ground: HistoryGround) => Promise<unknown>]>([
+    ['another interval', (g) => g.edit({ backup: { history: { interval: '5s' } } })],
+    ['another keep', (g) => g.edit({ backup: { history: { keep: '30d' } } })],
+    ['another prefix', (g) => g.edit({ backup: { destination: { prefix: 'a' } } })],
+    ['other settings of agents', (g) => g.edit({ backup: { agent: { serviceAccountName: 'cloud' } } })],
+    ['another cluster ID', (g) => g.report({ clusterID: 'beef' })],
+    ['TLS', (g) => g.report(tls)],
+    ['a member with other data', (g) => g.report({ integrity: { divergent } })],
+    [
+      'logins with a password',
+      (g) =>
+        g.edit({ tls: { client: { requireCertificate: false } } }).then(() => g.report({ auth: { enabled: true } })),
+    ],
+    [
+      'another image of the operator',
+      (g) => {
+        const metadata = { namespace: 'operators', name: 'op' };
+        g.others.remove(pods, metadata);
+        return g.others.create(pods, { metadata, ...newImage });
+      },
+    ],
+    ['an eviction by the kubelet', (g) => g.recordersAre({ phase: 'Failed', reason: 'Evicted' })],
+    ['its deletion', async (g) => g.others.remove(pods, { ...at, name: 'shop-recorder' })],
+  ])('follows %s, with the same name', async (_, change) => {
+    const { ground, histories } = await recording();
+    const before = await uidOf(ground);
+    ground.now += 10_000;
+    await change(ground);
+    await settle(ground, histories);
+    expect([namesOf(await ground.recorders()), histories.errors]).toEqual([['shop-recorder'], []]);
+    expect(await uidOf(ground)).not.toBe(before);
+  });
+
+  test.each<[string, (ground: HistoryGround) => Promise<unknown>]>([
+    ['a renewed certificate', (g) => g.others.create(secrets, { metadata: { ...at, name: 'shop-operator-tls' } })],
+    ['other members', (g) => g.edit({ size: 5 }).then(() => g.report({ members: [] }))],
+    ['the same time in other words', (g) => g.edit({ backup: { history: { keep: '3d' } } })],
+    ['a pause', (g) => g.edit({ paused: true })],
+    [
+      'an operator that cannot read its own Pod',
+      async (g) => g.others.remove(pods, { namespace: 'operators', name: 'op' }),
+    ],
+  ])('does not follow %s', async (_, change) => {
+    const { ground, histories } = await recording();
+    await ground.report(tls);
+    await settle(ground, histories);
+    const before = await uidOf(ground);
+    await change(ground);
+    await settle(ground, histories);
+    expect(await uidOf(ground)).toBe(before);
+  });
+
+  test('comes also while the cluster is paused', async () => {
+    const { ground, histories } = await turnedOn();
+    await ground.edit({ paused: true });
+    await histories.pass();
+    expect(await ground.recorder()).toBeDefined();
+  });
+});
+
+test('with TLS, the recorder has the Secrets that the operator renews for itself', async () => {
+  const { ground, histories } = await turnedOn();
+  await ground.report(tls);
+  await histories.pass();
+  const pod = await ground.recorder();
+  const sources = pod?.spec?.volumes?.flatMap(({ projected }) => projected?.sources ?? []);
+  expect(sources?.map(({ secret }) => secret?.name)).toEqual(['shop-operator-tls', 'shop-operator-login']);
+  expect(taskOf(pod).endpoints).toEqual(['https://shop-client.prod.svc:2379']);
+});
+
+test('the recorder leaves a dead node after 30 s, whatever the spec tolerates', async () => {
+  const { ground, histories } = await turnedOn();
+  const unreachable = { key: 'node.kubernetes.io/unreachable', operator: 'Exists' };
+  await ground.edit({
+    pod: { tolerations: [{ operator: 'Exists' }] },
+    backup: { agent: { tolerations: [unreachable] } },
+  });
+  await histories.pass();
+  const tolerations = (await ground.recorder())?.spec?.tolerations ?? [];
+  const first = (taint: string) => tolerations.find(({ key = taint }) => key === taint)?.tolerationSeconds;
+  expect([first(unreachable.key), first('node.kubernetes.io/not-ready')]).toEqual([30, 30]);
+});
+
+test('a recorder that hangs on a dead node does not block the next one', async () => {
+  const { ground, histories } = await recording();
+  await ground.others.delete(pods, { ...at, name: 'shop-recorder' }, (await uidOf(ground)) ?? '');
+  await histories.pass();
+  expect(await ground.recorder()).toBeUndefined();
+  ground.now += 31_000;
+  await histories.pass();
+  const all = await ground.recorders();
+  expect(namesOf(all)).toEqual(['shop-recorder', 'shop-recorder-2']);
+  expect(all.map(({ metadata }) => metadata?.labels?.[labels.storeVolume] !== undefined)).toEqual([false, true]);
+  const second = await uidOf(ground);
+  await settle(ground, histories);
+  expect(await uidOf(ground)).toBe(second);
+});
+
+test('during a restore the old recorder stays, and the next one has the earlier cluster ID', async () => {
+  const { ground, histories } = await recording();
+  const before = await uidOf(ground);
+  await ground.report({ clusterID: null, recoveries: [{ clusterID: 'cafe', time: rfc3339(ground.now) }] });
+  await settle(ground, histories);
+  expect([await uidOf(ground), await ground.verdict()]).toEqual([before, 'False NoHealthyMember']);
+  await ground.report({ clusterID: 'beef' });
+  await settle(ground, histories);
+  expect(taskOf(await ground.recorder())).toMatchObject({ cluster: { id: 'beef' }, earlierIDs: ['cafe'] });
+  expect(await ground.verdict()).toBe('False AgentNotStarted');
+});
+
+test('a hibernation ends the recorder only after the members, and after the store has their last writes', async () => {
+  const { ground, histories } = await recording();
+  await ground.edit({ size: 0 });
+  await histories.pass();
+  expect(await ground.recorder()).toBeDefined();
+  await ground.report({ conditions: [condition('Available', 'False', 'Hibernated')] });
+  await ground.says({ trouble: { reason: 'StoreUnreachable', message: 'No answer.' } });
+  await histories.pass();
+  expect(await ground.recorder()).toBeDefined();
+  await ground.says({ trouble: { reason: 'SourceUnreachable', message: 'No answer.' } });
+  await settle(ground, histories);
+  expect([await ground.recorders(), await ground.verdict()]).toEqual([[], 'True Hibernated']);
+  await ground.edit({ size: 3 });
+  await histories.pass();
+  expect(await ground.recorder()).toBeDefined();
+});
+
+test('while a deleted cluster waits for a finalizer, its recorder goes on', async () => {
+  const { ground, histories } = await recording();
+  await ground.others.patch(etcdClusters, at, { metadata: { finalizers: ['example.com/wait'] } });
+  ground.others.deleteBy(etcdClusters, at, 'Background');
+  await histories.pass();
+  expect([histories.writes, [...histories.figures.values()]]).toEqual([[], [undefined]]);
+  expect((await ground.recorder())?.spec?.containers[0]?.lifecycle?.preStop).toBeDefined();
+});
+
+test('without the field the recorder goes, the snapshots stay, and an Event says so', async () => {
+  const { ground, histories } = await recording();
+  await ground.says({ needsBaseSince: rfc3339(ground.now) });
+  await histories.pass();
+  await ground.complete();
+  await ground.edit({ backup: { history: null } });
+  await settle(ground, histories);
+  expect([await ground.recorders(), await ground.note(), histories.nextMs]).toEqual([[], undefined, undefined]);
+  expect([(await ground.bases()).length, histories.events.at(-1)?.reason]).toEqual([1, 'HistoryStopped']);
+});
+
+test('a quota for ConfigMaps does not stop the recorder', async () => {
+  const { ground, histories } = await turnedOn();
+  ground.kube.fail({ kind: 'ConfigMap', verb: 'create', error: new KubeError('Forbidden', 'exceeded quota') });
+  await histories.pass();
+  expect([namesOf(await ground.recorders()), histories.errors.length]).toEqual([['shop-recorder'], 1]);
+});
+
+describe('a store on a volume', () => {
+  const agent = (claimName: string, its = {}): Pod => ({
+    metadata: { ...at, name: 'agent', labels: its },
+    spec: { containers: [{ name: 'agent' }], volumes: [{ name: 'store', persistentVolumeClaim: { claimName } }] },
+  });
+  const termOf = (pod: Pod | undefined) =>
+    pod?.spec?.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.[0];
+
+  async function withClaim(mode: string) {
+    const { ground, histories } = await turnedOn();
+    await ground.others.create(claims, { metadata: { ...at, name: 'backups' }, spec: { accessModes: [mode] } });
+    await histories.pass();
+    return { ground, histories };
+  }
+
+  test('on a ReadWriteOnce volume, other agents run on the node of the recorder', async () => {
+    const { ground } = await withClaim('ReadWriteOnce');
+    const [created, recorder] = [await createAgentPod(ground.kube, agent('backups')), await ground.recorder()];
+    const selected = termOf(created)?.labelSelector?.matchLabels ?? { none: '' };
+    for (const pod of [created, recorder]) expect(pod?.metadata?.labels).toMatchObject(selected);
+    expect(termOf(recorder)).toEqual(termOf(created));
+  });
+
+  test.each([
+    ['ReadWriteMany', 'backups'],
+    ['ReadWriteOnce', 'another'],
+  ])('with %s, an agent for the PVC %s runs anywhere', async (mode, claim) => {
+    const { ground } = await withClaim(mode);
+    expect(termOf(await createAgentPod(ground.kube, agent(claim)))).toBeUndefined();
+  });
+
+  test('a recorder never takes a ReadWriteOncePod volume away from snapshots and restores', async () => {
+    const { ground } = await withClaim('ReadWriteOncePod');
+    expect([await ground.recorders(), await ground.verdict()]).toEqual([[], 'False AgentNotStarted']);
+  });
+
+  test.each(['ReadWriteOnce', 'ReadWriteMany'])(
+    'a deleted %s PVC that the recorder holds is no backup',
+    async (mode) => {
+      const { ground, histories } = await recording();
+      const metadata = { ...at, name: 'backups', finalizers: ['kubernetes.io/pvc-protection'] };
+      const claim = await ground.others.create(claims, { metadata, spec: { accessModes: [mode] } });
+      await settle(ground, histories);
+      await ground.says();
+      await histories.pass();
+      const recorder = await uidOf(ground);
+      expect(await ground.verdict()).toBe('True HistoryOnTime');
+      await ground.others.delete(claims, { ...at, name: 'backups' }, claim.metadata?.uid ?? '');
+      await settle(ground, histories);
+      // Kubernetes deletes the volume when the recorder ends.
+      expect([await ground.verdict(), await uidOf(ground)]).toEqual(['False StoreRefused', recorder]);
+    },
+  );
+
+  test('the recorder gives way to a restore that finds no node, for a minute', async () => {
+    const { ground, histories } = await withClaim('ReadWriteOnce');
+    await createAgentPod(ground.kube, agent('backups', { [labels.restores]: 'shop-d' }));
+    const pending = { metadata: {}, status: { conditions: [{ type: 'PodScheduled', status: 'False' }] } };
+    await ground.others.patch(pods, { ...at, name: 'agent' }, pending, 'status');
+    const counts = [];
+    for (const ms of [10_000, 20_000, 59_000, 1_000]) {
+      ground.now += ms;
+      await settle(ground, histories);
+      counts.push((await ground.recorders()).length);
+    }
+    expect(counts).toEqual([1, 0, 0, 1]);
+  });
+});
+
+test('another operator keeps the recorder', async () => {
+  const { ground } = await recording();
+  const next = new Histories(ground);
+  await next.pass();
+  expect([next.writes, next.events]).toEqual([[], []]);
+});

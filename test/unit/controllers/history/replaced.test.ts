@@ -1,0 +1,35 @@
+// A takeover goes from the annotation to the recorder, and from the store to the note of the history.
+import { expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { annotations } from '../../../../src/crd/labels.ts';
+import { at, Histories, recording, taskOf } from '../../../support/loop/history.ts';
+import { running } from '../../../support/loop/snapshots.ts';
+
+const replacedBy = { clusterID: 'beef', name: 'next' };
+
+test.each([
+  ['cafe/beef/next', replacedBy],
+  ['abc/beef/next', undefined],
+])('the recorder of a paused cluster with the annotation %s stores %j', async (note, stored) => {
+  const { ground, histories } = await recording();
+  await ground.edit({ paused: true });
+  await ground.others.patch(etcdClusters, at, { metadata: { annotations: { [annotations.replacedBy]: note } } });
+  await histories.pass();
+  await ground.recordersAre(running);
+  await histories.pass();
+  expect(taskOf(await ground.recorder()).replacedBy).toEqual(stored);
+});
+
+test('the note has the takeover at once, and for as long as the store has it', async () => {
+  const { ground, histories } = await recording();
+  const noted = async () => [await ground.verdict(), (await ground.note())?.replacedBy];
+  await ground.says({ replacedBy });
+  await histories.pass();
+  expect(await noted()).toEqual(['False Replaced', 'cafe/beef/next']);
+  await ground.says({ completeTime: undefined, trouble: { reason: 'StoreUnreachable', message: 'Away.' } });
+  await new Histories(ground).pass();
+  expect(await noted()).toEqual(['False Replaced', 'cafe/beef/next']);
+  await ground.says();
+  await histories.pass();
+  expect(await noted()).toEqual(['True HistoryOnTime', undefined]);
+});

@@ -1,0 +1,58 @@
+// An EtcdOperation that a backup tool brings back without its status does not run again.
+import { expect, test } from '@jest/globals';
+import type { EtcdOperation, EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
+import { etcdOperations } from '../../../../src/crd/kinds.ts';
+import { claims, pods } from '../../../../src/kube/objects.ts';
+import { kubectlApply, plainTool, velero, withoutNote } from '../../../support/builders/backup-tools.ts';
+import { fromSnapshot } from '../../../support/builders/from-snapshot.ts';
+import { settled, uidsOf } from '../../../support/loop/lifecycle.ts';
+import { untilTrue } from '../../../support/loop/loop-end.ts';
+import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { ask, both, isDone, operationOf, Operations } from '../../../support/loop/operations.ts';
+import { addOperator, addSnapshot } from '../../../support/loop/restored.ts';
+
+const now = { ...at, name: 'now' };
+
+/** The operator has seen the operation, and then it is lost. */
+async function lost(type: 'Restart' | 'Restore') {
+  const ground = new Ground();
+  await addOperator(ground);
+  await addSnapshot(ground);
+  await settled(ground, { size: 3 });
+  const clusterID = (await ground.cluster()).status?.clusterID ?? '';
+  const spec: Partial<EtcdOperationSpec> = type === 'Restore' ? { type, clusterID, restore: fromSnapshot } : { type };
+  await ask(ground, now.name, spec);
+  await new Operations(ground).pass();
+  const saved = await ground.others.get(etcdOperations, now);
+  ground.others.remove(etcdOperations, now);
+  ground.now += 1_000;
+  return { ground, saved };
+}
+
+test.each<['Restart' | 'Restore', string, (saved: EtcdOperation) => EtcdOperation]>([
+  ['Restart', 'any tool', plainTool],
+  ['Restore', 'any tool', plainTool],
+  ['Restart', 'Velero, from the time of version 0.1.0', (saved) => velero(withoutNote(saved))],
+  ['Restore', 'kubectl apply, from the time of version 0.1.0', (saved) => kubectlApply(withoutNote(saved))],
+])('a %s changes nothing after %s, also before it is refused', async (type, _, tool) => {
+  const { ground, saved } = await lost(type);
+  const objects = async () => [await uidsOf(ground, pods), await uidsOf(ground, claims)];
+  const before = await objects();
+  await ground.others.create(etcdOperations, tool(saved));
+  const operator = new Operator(ground);
+  for (let pass = 0; pass < 5; pass += 1) {
+    await operator.pass();
+    await ground.moves();
+  }
+  await new Operations(ground).pass();
+  expect([await objects(), (await operationOf(ground, now.name))?.status?.result]).toEqual([before, 'Refused']);
+});
+
+test('it runs under another name, also if the role of the operator does not allow the note', async () => {
+  const { ground, saved } = await lost('Restart');
+  ground.kube.forbid('patch', 'EtcdOperation');
+  await ground.others.create(etcdOperations, plainTool(saved, { name: 'again' }));
+  const operations = new Operations(ground);
+  await untilTrue(ground, both(new Operator(ground), operations), () => isDone(ground, 'again'));
+  expect(operations.errors).toEqual([]);
+});

@@ -1,0 +1,211 @@
+// RestoreKeys and ListChanges in the controller: which agent runs when, and what the status says.
+import { describe, expect, test } from '@jest/globals';
+import type { KeysTask } from '../../../../src/agent/protocol/keys-task.ts';
+import { agentContainer, type Answer } from '../../../../src/agent/protocol/task.ts';
+import { operationController } from '../../../../src/controllers/operation/controller.ts';
+import { runPass } from '../../../../src/controllers/runtime/passes.ts';
+import type { EtcdOperationSpec } from '../../../../src/crd/schema/etcdoperation.ts';
+import type { RestoreKeys } from '../../../../src/crd/schema/keys.ts';
+import { etcdOperations } from '../../../../src/crd/kinds.ts';
+import { labels } from '../../../../src/crd/labels.ts';
+import { pods, type Pod } from '../../../../src/kube/objects.ts';
+import { rfc3339 } from '../../../../src/values/time.ts';
+import { agents } from '../../../support/builders/agents.ts';
+import { turnedOn, type HistoryGround } from '../../../support/loop/history.ts';
+import { changes, outcome } from '../../../support/builders/outcomes.ts';
+import { Passes } from '../../../support/loop/passes.ts';
+import { refusal } from '../../../support/loop/snapshots.ts';
+
+const at = { namespace: 'prod', name: 'back' };
+
+/** The controller keeps nothing, so each pass is that of a new operator. */
+class Asked extends Passes {
+  readonly ground: HistoryGround;
+
+  constructor(ground: HistoryGround) {
+    const sources = { kube: ground.kube, agents, now: () => ground.now };
+    super(ground, (ports, key) => runPass(operationController, { ...ports, sources }, key));
+    this.ground = ground;
+  }
+
+  /** Resolves to the result or to whether a person must act, and the reason. */
+  async pass(times = 2): Promise<string> {
+    for (let n = 0; n < times; n += 1) await this.passOver('prod/back');
+    const { result, conditions: [ready, , stalled] = [] } = (await this.status()) ?? {};
+    return `${result ?? (stalled?.status === 'True' ? 'Stalled' : 'Open')} ${ready?.reason ?? ''}`;
+  }
+
+  async status() {
+    return (await this.ground.others.get(etcdOperations, at)).status;
+  }
+
+  /** Those that are not being deleted. */
+  async agents(): Promise<readonly Pod[]> {
+    const { items } = await this.ground.others.list(pods, { labels: { [labels.operation]: at.name } });
+    return items.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
+  }
+
+  async tasks(): Promise<readonly KeysTask[]> {
+    return (await this.agents()).map(({ spec }) => JSON.parse(spec?.containers[0]?.env?.[0]?.value ?? ''));
+  }
+
+  async agentIs(state: object): Promise<void> {
+    const pod = { ...at, name: (await this.agents())[0]?.metadata?.name ?? '' };
+    const patch = { metadata: {}, status: { containerStatuses: [{ name: agentContainer, state }] } };
+    await this.ground.others.patch(pods, pod, { spec: { nodeName: 'node-1' } });
+    await this.ground.others.patch(pods, pod, patch, 'status');
+  }
+
+  /** Without an answer, the agent was killed. */
+  async agentEnds(answer?: Answer): Promise<string> {
+    const end = answer === undefined ? { exitCode: 137, reason: 'OOMKilled' } : { message: JSON.stringify(answer) };
+    await this.agentIs({ terminated: { exitCode: 0, finishedAt: rfc3339(this.ground.now), ...end } });
+    return this.pass();
+  }
+}
+
+async function ask(task: Partial<EtcdOperationSpec>): Promise<Asked> {
+  const { ground } = await turnedOn();
+  await ground.report({ size: 3, readyMembers: 3, quota: '1.5Gi' });
+  const spec = { clusterName: 'shop', type: 'RestoreKeys', ignoreWindow: false, ...task } as const;
+  await ground.others.create(etcdOperations, { metadata: at, spec });
+  return new Asked(ground);
+}
+
+const restoring = (more: Partial<RestoreKeys> = {}, clusterID = 'cafe') =>
+  ask({ clusterID, restoreKeys: { prefix: '/shop/', target: 'Time', time: '2025-12-31T10:14:59Z', ...more } });
+
+test('the status has the preview before an agent can write, and no agent follows the end', async () => {
+  const asked = await restoring({ decryptionSecret: 'identity' });
+  expect(await asked.pass()).toBe('Open ReadingHistory');
+  expect(await asked.tasks()).toEqual([expect.not.objectContaining({ previewRevision: expect.anything() })]);
+  expect(JSON.stringify(await asked.agents())).toContain('"secretName":"identity"');
+  expect(await asked.agentEnds({ ok: true, outcome })).toBe('Open RestoringKeys');
+  expect(await asked.tasks()).toMatchObject([{ previewRevision: 70, overwrite: false, quota: 1.5 * 2 ** 30 }]);
+  expect(await asked.agentEnds({ ok: true, outcome: { ...outcome, comparedRevision: 80 } })).toBe(
+    'Succeeded Succeeded',
+  );
+  expect(await asked.status()).toMatchObject({ preview: outcome, restored: { comparedRevision: 80 } });
+  expect((await asked.status())?.message).toMatchSnapshot();
+  expect([await asked.agents(), asked.errors]).toEqual([[], []]);
+});
+
+test.each(['ends', 'is on a dead node'])(
+  'an operation that is applied again begins only when the writing agent of the deleted one %s',
+  async (how) => {
+    const asked = await restoring({ previewRevision: 70 });
+    const { others } = asked.ground;
+    await asked.pass();
+    await asked.agentIs({ running: {} });
+    const { spec } = await others.get(etcdOperations, at);
+    const [{ metadata: { name = '' } = {} } = {}] = await asked.agents();
+    others.remove(etcdOperations, at);
+    await others.create(etcdOperations, { metadata: at, spec });
+    await asked.pass();
+    expect(await asked.agents()).toEqual([]);
+    if (how === 'ends') others.remove(pods, { ...at, name });
+    else asked.ground.now += 600_000;
+    await asked.pass();
+    expect(await asked.agents()).toHaveLength(1);
+  },
+);
+
+test('a dry run never gets an agent that writes, and warns of a prefix without an end', async () => {
+  const asked = await restoring({ prefix: '/shop', dryRun: true, previewRevision: 5, overwrite: true });
+  await asked.pass();
+  expect(await asked.tasks()).toEqual([expect.not.objectContaining({ previewRevision: 5 })]);
+  expect(await asked.agentEnds({ ok: true, outcome })).toBe('Succeeded Succeeded');
+  expect((await asked.status())?.message).toMatchSnapshot();
+});
+
+test('a list needs no member, and no certificate', async () => {
+  const asked = await ask({ type: 'ListChanges', listChanges: { key: '/shop/a', revision: 70 } });
+  await asked.ground.report({ readyMembers: 0 });
+  await asked.pass();
+  expect(await asked.tasks()).toMatchObject([{ kind: 'ListChanges', key: '/shop/a', revision: 70 }]);
+  expect((await asked.agents())[0]?.spec?.volumes?.map(({ name }) => name)).toEqual(['store']);
+  expect(await asked.agentEnds({ ok: true, changes })).toBe('Succeeded Succeeded');
+  expect(await asked.status()).toMatchObject({ changes });
+  expect((await asked.status())?.message).toMatchSnapshot();
+});
+
+describe('an agent that fails', () => {
+  test.each<[string, Partial<RestoreKeys>, Answer | undefined, string]>([
+    ['is killed', { previewRevision: 70 }, undefined, 'Open KeysInterrupted'],
+    ['is stopped', {}, refusal('SnapshotInterrupted'), 'Open KeysInterrupted'],
+    ['finds no room', { previewRevision: 70 }, refusal('KeysHeldBack'), 'Stalled KeysHeldBack'],
+    ['has the wrong key', { decryptionSecret: 'identity' }, refusal('DecryptionFailed'), 'Stalled DecryptionFailed'],
+    ['has possibly written', { previewRevision: 70 }, refusal('MomentNotCovered'), 'Stalled MomentNotCovered'],
+  ])('and %s is followed by one with the same task, also while its Pod hangs', async (_, more, answer, says) => {
+    const asked = await restoring(more);
+    await asked.pass();
+    const [tasks, [first]] = [await asked.tasks(), await asked.agents()];
+    expect(await asked.agentEnds(answer)).toBe(says);
+    asked.ground.now += 30_000;
+    await asked.pass();
+    expect(await asked.tasks()).toEqual(tasks);
+    expect((await asked.agents())[0]?.metadata?.name).not.toBe(first?.metadata?.name);
+  });
+
+  test('with a wrong key for ten minutes ends a preview', async () => {
+    const asked = await restoring({ decryptionSecret: 'identity' });
+    await asked.pass();
+    asked.ground.now += 600_000;
+    expect(await asked.agentEnds(refusal('DecryptionFailed'))).toBe('Refused DecryptionFailed');
+  });
+
+  test.each(['MomentNotCovered', 'SnapshotUnclear', 'DecryptionFailed'] as const)(
+    'with %s ends a preview',
+    async (why) => {
+      const asked = await restoring();
+      await asked.pass();
+      expect(await asked.agentEnds(refusal(why))).toBe(`Refused ${why}`);
+    },
+  );
+});
+
+test.each<[string, () => Promise<Asked>, object, string]>([
+  ['another cluster ID', () => restoring({}, 'beef'), {}, 'Refused OtherCluster'],
+  ['a moment in the future', () => restoring({ time: '2026-01-01T22:15:00Z' }), {}, 'Refused MomentNotCovered'],
+  ['a text that is no time', () => restoring({ time: '2020-01-01T10:15:00-5Z' }), {}, 'Refused MomentNotCovered'],
+  ['a cluster without a history', restoring, { backup: { history: null } }, 'Refused NoHistory'],
+  ['a copy that follows', restoring, { standby: { source: 'Endpoints' } }, 'Refused Standby'],
+  ['a hibernated cluster', restoring, { size: 0 }, 'Open ClusterHibernated'],
+])('no agent starts for %s', async (_, create, spec, says) => {
+  const asked = await create();
+  await asked.ground.edit(spec);
+  expect([await asked.pass(), await asked.agents()]).toEqual([says, []]);
+});
+
+test.each([
+  ['a pause', { phase: 'Paused' }, 'Open ClusterPaused'],
+  ['another cluster ID', { clusterID: 'beef' }, 'Refused OtherCluster'],
+] as const)(
+  '%s stops an agent that writes, and the status does not say that nothing has changed',
+  async (_, status, says) => {
+    const asked = await restoring({ previewRevision: 70 });
+    await asked.pass();
+    await asked.ground.report(status);
+    expect([await asked.pass(), await asked.agents()]).toEqual([says, []]);
+    expect((await asked.status())?.message).not.toContain('nothing');
+  },
+);
+
+test('while Kubernetes refuses the Pod, the status stays as it is, and no Event repeats', async () => {
+  const asked = await restoring();
+  asked.ground.kube.forbid('create', 'Pod');
+  await asked.pass();
+  const before = [await asked.ground.others.get(etcdOperations, at), asked.events.length];
+  await asked.pass();
+  expect([await asked.ground.others.get(etcdOperations, at), asked.events.length]).toEqual(before);
+});
+
+test('the status names a Pod that Kubernetes refuses, and one that does not start', async () => {
+  const asked = await restoring();
+  asked.ground.kube.forbid('create', 'Pod');
+  expect(await asked.pass()).toBe('Open AgentNotStarted');
+  asked.ground.kube.permit();
+  expect(await asked.pass()).toBe('Open ReadingHistory');
+  await asked.agentIs({ waiting: { reason: 'ErrImagePull' } });
+  expect(await asked.pass()).toBe('Open AgentNotStarted');
+});

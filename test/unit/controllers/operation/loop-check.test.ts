@@ -1,0 +1,247 @@
+// A CheckPerformance in the whole loop against fakes. The test plays the agent.
+import { expect, test } from '@jest/globals';
+import { taskVariable } from '../../../../src/agent/protocol/task.ts';
+import { etcdOperations } from '../../../../src/crd/kinds.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import { checkPrefix } from '../../../../src/etcd/check-keys.ts';
+import { nodes, pods, type Pod } from '../../../../src/kube/objects.ts';
+import { answers, exits, reported, runs, type State } from '../../../support/builders/agent-pods.ts';
+import { good } from '../../../support/builders/checks.ts';
+import { all, edit, settled } from '../../../support/loop/lifecycle.ts';
+import { expectWhole, untilSettled, untilTrue } from '../../../support/loop/loop-end.ts';
+import { at, Ground, Operator, stopping, type Around } from '../../../support/loop/loop.ts';
+import { ask, both, operationOf, Operations } from '../../../support/loop/operations.ts';
+
+const isAgent = ({ metadata }: Pod): boolean => metadata?.labels?.['app.kubernetes.io/name'] === 'etcd-check';
+
+class Tested {
+  readonly ground = new Ground();
+  readonly evicted: string[] = [];
+  /** How each agent ends, after its minute. Undefined: it goes on. */
+  end: State | undefined = answers({ ok: true, measured: good });
+  #process = this.#processWith((_, go) => go());
+  readonly #began = new Map<string, number>();
+  #written = 0;
+
+  static async asked(check?: object): Promise<Tested> {
+    const tested = new Tested();
+    const { ground } = tested;
+    await settled(ground, { size: 3 });
+    // The fake kubelet runs only members.
+    await ground.others.create(nodes, { metadata: { name: 'other' } });
+    await ground.kubelet.loseNode('other');
+    const containers = [{ name: 'operator', image: 'example.com/etcd-operator:1' }];
+    await ground.others.create(pods, {
+      metadata: { namespace: 'operators', name: 'op' },
+      spec: { containers, nodeName: 'other' },
+    });
+    ground.admit = (kind, object) =>
+      kind.kind === 'Pod' && isAgent(Object(object))
+        ? { ...object, spec: { ...Object(object).spec, nodeName: 'other' } }
+        : object;
+    await ask(ground, 'test', {
+      type: 'CheckPerformance',
+      ...(check && { check: { writesPerSecond: 150, duration: '1m', ...check } }),
+    });
+    return tested;
+  }
+
+  #processWith(around: Around) {
+    const noting: Around = (write, go) =>
+      around(write, async () => {
+        const answer = await go();
+        if (write === 'evict Pod') this.evicted.push(write);
+        return answer;
+      });
+    const operations = new Operations(this.ground, noting);
+    const whole = both(new Operator(this.ground, noting), operations);
+    return { pass: () => whole.pass(), isStopped: () => whole.isStopped || operations.errors.length > 0 };
+  }
+
+  restart(around: Around = (_, go) => go()): void {
+    this.#process = this.#processWith(around);
+  }
+
+  get isStopped(): boolean {
+    return this.#process.isStopped();
+  }
+
+  async pass(): Promise<void> {
+    await this.#process.pass();
+    const agents = await this.agents();
+    expect(agents.length).toBeLessThanOrEqual(1);
+    for (const agent of agents) await this.#run(agent);
+  }
+
+  async #run(agent: Pod): Promise<void> {
+    const { ground } = this;
+    const { name = '', uid = '', deletionTimestamp } = agent.metadata ?? {};
+    if (deletionTimestamp !== undefined) return ground.others.remove(pods, { ...at, name });
+    expect((await ground.cluster()).status?.check).toBeDefined();
+    const began = this.#began.get(uid) ?? ground.now;
+    this.#began.set(uid, began);
+    const elapsedMs = ground.now - began;
+    const state = (elapsedMs >= 60_000 && this.end) || runs;
+    const patch = { metadata: {}, status: reported(agent, 'Running', { agent: state }).status };
+    await ground.others.patch(pods, { ...at, name }, patch, 'status');
+    ground.others.writeLog(
+      { ...at, name },
+      'agent',
+      `${JSON.stringify({ check: { elapsedMs: elapsedMs + 1, acknowledged: 1 } })}\n`,
+    );
+    if (state === runs)
+      await ground.etcd.write(this.#member(), `${checkPrefix}${(this.#written += 1)}`).catch(() => undefined);
+  }
+
+  #member() {
+    const [host = ''] = this.ground.etcd.truth().serving;
+    return { host, serverName: host };
+  }
+
+  agents = async () => (await all(this.ground, pods)).filter(isAgent);
+  keys = async () => this.ground.etcd.countCheckKeys(this.#member());
+  status = async (name = 'test') => (await operationOf(this.ground, name))?.status;
+  untilWriting = () =>
+    untilTrue(this.ground, this, async () => (await this.status())?.check?.writingTime !== undefined);
+  untilEnd = (name = 'test') =>
+    untilTrue(this.ground, this, async () => (await this.status(name))?.result !== undefined);
+
+  async expectClean(): Promise<void> {
+    expect(await this.keys()).toBe(0);
+    expect((await this.ground.cluster()).status?.check).toBeUndefined();
+    await untilSettled(this.ground, this);
+    await expectWhole(this.ground, 3);
+  }
+}
+
+test('the result is one sentence, and the operation is complete only when no key is left', async () => {
+  const tested = await Tested.asked();
+  await tested.untilWriting();
+  const [agent] = await tested.agents();
+  const task = JSON.parse(agent?.spec?.containers[0]?.env?.find(({ name }) => name === taskVariable)?.value ?? '');
+  expect(task).toMatchObject({ kind: 'Check', writesPerSecond: 150, durationMs: 60_000, holdsMembers: false });
+  expect(await tested.keys()).toBeGreaterThan(0);
+  await tested.untilEnd();
+  expect(await tested.status()).toMatchObject({
+    result: 'Succeeded',
+    message: '150 writes a second. p99 12 ms, longest gap 0.5 s, no acknowledged write lost.',
+    check: { verdict: 'Good', acknowledged: 9_000 },
+  });
+  expect(tested.evicted).toEqual([]);
+  await tested.expectClean();
+});
+
+test.each(['before', 'after'] as const)(
+  'each fault happens once, wherever the operator is killed %s a write',
+  async (when) => {
+    for (let [write, isStopped] = [1, true]; isStopped; write += 1) {
+      const tested = await Tested.asked({ faults: ['StopLeader', 'KillLeader'] });
+      tested.restart(stopping(write, when));
+      await tested.untilEnd();
+      ({ isStopped } = tested);
+      tested.restart();
+      await tested.untilEnd();
+      expect((await tested.status())?.check).toMatchObject({
+        verdict: 'Good',
+        faults: [{ type: 'StopLeader' }, { type: 'KillLeader' }],
+      });
+      expect(tested.evicted).toHaveLength(2);
+      await tested.expectClean();
+    }
+  },
+  600_000,
+);
+
+test.each([
+  ['is killed', exits(137), 'Unclear'],
+  ['misses a write', answers({ ok: true, measured: { ...good, lost: 1 } }), 'WritesLost'],
+])('the operation fails and no key stays if the agent %s', async (_, end, verdict) => {
+  const tested = await Tested.asked();
+  tested.end = end;
+  await tested.untilEnd();
+  const { result, check, conditions } = (await tested.status()) ?? {};
+  expect([result, check?.verdict, conditions?.find(({ type }) => type === 'Ready')?.status]).toEqual([
+    'Failed',
+    verdict,
+    'False',
+  ]);
+  await tested.expectClean();
+});
+
+test.each([
+  ['nothing', '', '500m'],
+  ['a LimitRange', '500m', '100m'],
+])('if %s refuses half a core, the agent requests what it can get', async (_, refused, cpu) => {
+  const tested = await Tested.asked();
+  const { ground } = tested;
+  const { admit } = ground;
+  const cpuOf = (pod: Pod | undefined) => pod?.spec?.containers[0]?.resources?.requests?.['cpu'];
+  ground.admit = (kind, object) => {
+    if (isAgent(Object(object)) && cpuOf(Object(object)) === refused)
+      throw new KubeError('Invalid', 'must be less than or equal to cpu limit of 200m');
+    return admit(kind, object);
+  };
+  await untilTrue(ground, tested, async () => (await tested.agents()).length > 0);
+  expect((await tested.agents()).map(cpuOf)).toEqual([cpu]);
+});
+
+test('a fault that the operator has not seen end in time does not count, and the result names it', async () => {
+  const tested = await Tested.asked({ faults: ['StopLeader'] });
+  await untilTrue(tested.ground, tested, () => Promise.resolve(tested.evicted.length > 0));
+  tested.ground.now += 60_000;
+  await tested.untilEnd();
+  expect((await tested.status())?.check).toMatchObject({
+    verdict: 'Unclear',
+    advice: expect.stringMatching(/^The operator has begun StopLeader at shop-/),
+  });
+});
+
+test.each([
+  [{ size: 0 }, { size: 3 }, 'ClusterHibernated'],
+  [{ paused: true }, { paused: false }, 'Paused'],
+])('after %j, the status says what the keys wait for', async (stop, resume, reason) => {
+  const tested = await Tested.asked();
+  await tested.untilWriting();
+  await edit(tested.ground, stop);
+  await tested.pass();
+  for (const { metadata } of await tested.agents())
+    tested.ground.others.remove(pods, { ...at, name: metadata?.name ?? '' });
+  await untilTrue(tested.ground, tested, async () => (await tested.status())?.check?.verdict !== undefined);
+  expect((await tested.status())?.conditions?.[0]?.reason).toBe(reason);
+  await edit(tested.ground, resume);
+  await tested.untilEnd();
+  await tested.expectClean();
+});
+
+test('an agent that is deleted does not come again', async () => {
+  const tested = await Tested.asked();
+  await tested.untilWriting();
+  for (const { metadata } of await tested.agents())
+    tested.ground.others.remove(pods, { ...at, name: metadata?.name ?? '' });
+  await tested.untilEnd();
+  expect((await tested.status())?.check?.verdict).toBe('Unclear');
+  await tested.expectClean();
+});
+
+test('the keys of a deleted operation go when its agent has ended, and not before', async () => {
+  const tested = await Tested.asked();
+  await tested.untilWriting();
+  const { ground } = tested;
+  await ground.others.delete(
+    etcdOperations,
+    { ...at, name: 'test' },
+    (await operationOf(ground, 'test'))?.metadata?.uid ?? '',
+  );
+  await untilTrue(ground, tested, async () => (await ground.cluster()).status?.check === undefined);
+  await tested.expectClean();
+});
+
+test('a second test waits for the first', async () => {
+  const tested = await Tested.asked();
+  await ask(tested.ground, 'second', { type: 'CheckPerformance' });
+  await tested.untilEnd();
+  expect((await tested.status('second'))?.check).toBeUndefined();
+  await tested.untilEnd('second');
+  expect((await tested.status('second'))?.result).toBe('Succeeded');
+  await tested.expectClean();
+});

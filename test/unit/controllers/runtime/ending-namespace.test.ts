@@ -1,0 +1,95 @@
+// While a namespace is being deleted, Kubernetes refuses each new object there. The operator says so, and stops trying.
+import { expect, test } from '@jest/globals';
+import { pino } from 'pino';
+import { startLoop } from '../../../../src/controllers/runtime/loop.ts';
+import { etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import { claims, namespaces, pods } from '../../../../src/kube/objects.ts';
+import { controllerOptions } from '../../../support/loop/controller-options.ts';
+import { FakeKube } from '../../../support/fakes/kube.ts';
+import { settled } from '../../../support/loop/lifecycle.ts';
+import { at, Ground, Operator } from '../../../support/loop/loop.ts';
+import { at as first, SnapshotGround, Snapshots } from '../../../support/loop/snapshots.ts';
+
+const refusal = new KubeError(
+  'Forbidden',
+  'pods "a" is forbidden: unable to create new content in namespace prod because it is being terminated',
+);
+
+test('a cluster is Deleting after one refusal, and the operator creates no Pod again', async () => {
+  const ground = new Ground();
+  await ground.others.create(namespaces, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
+  await settled(ground, { size: 3 });
+  ground.others.deleteBy(namespaces, { name: at.namespace }, 'Background');
+  for (const { name } of (await ground.cluster()).status?.members ?? []) ground.others.remove(pods, { ...at, name });
+  const operator = new Operator(ground, (write, go) => (write.startsWith('create') ? Promise.reject(refusal) : go()));
+  for (let pass = 0; pass < 5; pass += 1) {
+    await operator.pass();
+    ground.now += 30_000;
+  }
+  expect(operator.errors).toHaveLength(1);
+  const { status } = await ground.cluster();
+  expect(status).toMatchObject({ phase: 'Deleting', plan: { kind: 'Wait', reason: 'NamespaceDeleting' } });
+});
+
+test('a cluster whose members go away with the namespace needs no person', async () => {
+  const ground = new Ground();
+  await ground.others.create(namespaces, { metadata: { name: at.namespace, finalizers: ['kubernetes'] } });
+  await settled(ground, { size: 3 });
+  ground.others.deleteBy(namespaces, { name: at.namespace }, 'Background');
+  for (const { name } of (await ground.cluster()).status?.members ?? []) {
+    ground.others.deleteBy(claims, { ...at, name }, 'Background');
+    ground.others.deleteBy(pods, { ...at, name }, 'Background');
+  }
+  const operator = new Operator(ground);
+  await operator.pass();
+  expect([(await ground.cluster()).status?.plan?.reason, operator.writes]).toEqual([
+    'NamespaceDeleting',
+    ['apply EtcdCluster/status'],
+  ]);
+});
+
+test('a snapshot gets no Pod, and does not hold up the namespace', async () => {
+  const ground = new SnapshotGround();
+  const operator = new Snapshots(ground);
+  await ground.createSurroundings();
+  await ground.createCluster();
+  await ground.create({ deletionPolicy: 'Delete' });
+  await operator.pass();
+  ground.others.deleteBy(namespaces, { name: first.namespace }, 'Background');
+  await operator.pass();
+  expect([operator.events.at(-1), await ground.agents()]).toMatchObject([
+    { type: 'Normal', reason: 'NamespaceDeleting' },
+    [],
+  ]);
+  ground.others.deleteBy(etcdSnapshots, first, 'Background');
+  await operator.pass();
+  expect(await ground.snapshot()).toBeUndefined();
+});
+
+test('such a refusal is no failed pass in the log', async () => {
+  const kube = new FakeKube();
+  const logged: string[] = [];
+  const other = Promise.withResolvers<void>();
+  const write = (line: string): void => {
+    logged.push(JSON.parse(line).snapshot);
+    other.resolve();
+  };
+  const loop = startLoop(
+    {
+      ...controllerOptions(kube),
+      log: pino({ level: 'warn' }, { write }),
+    },
+    {
+      subject: 'snapshot',
+      watches: [],
+      onChange: () => undefined,
+      workers: 1,
+      pass: (key) => Promise.reject(key === 'prod/ending' ? refusal : new KubeError('Forbidden', 'exceeded quota')),
+    },
+  );
+  for (const key of ['prod/ending', 'prod/quota']) loop.enqueue(key);
+  await other.promise;
+  await loop.stop();
+  expect(logged).toEqual(['prod/quota']);
+});

@@ -1,0 +1,35 @@
+// What the operator keeps of the objects that the API server sends.
+import { expect, test } from '@jest/globals';
+import { trim } from '../../../../src/controllers/runtime/trim.ts';
+import { apiVersion } from '../../../../src/crd/kinds.ts';
+import { annotations } from '../../../../src/crd/labels.ts';
+import { originOf } from '../../../../src/crd/helpers/origin.ts';
+
+const managedFields = [{ time: '2026-01-01T00:00:00Z', fieldsV1: {} }];
+const notes = { [annotations.paused]: 'true', 'example.com/note': 'x', 'etcdoperator.dev/unknown': 'x' };
+const metadata = { namespace: 'a', name: 'b', uid: 'new', managedFields, annotations: notes };
+
+test('our kinds keep only the annotations that the operator reads', () => {
+  expect(trim({ apiVersion, kind: 'EtcdCluster', metadata }).metadata).toEqual({
+    namespace: 'a',
+    name: 'b',
+    uid: 'new',
+    annotations: { [annotations.paused]: 'true' },
+  });
+});
+
+test('other kinds keep their annotations, and a Lease also its managedFields', () => {
+  expect(trim({ apiVersion: 'v1', kind: 'Pod', metadata }).metadata).toEqual({ ...metadata, managedFields: undefined });
+  expect(trim({ kind: 'Lease', metadata }).metadata).toEqual(metadata);
+});
+
+test('an object that was exported and applied again keeps its origin', () => {
+  const exported = {
+    metadata: { namespace: 'a', name: 'b', uid: 'old', creationTimestamp: '2026-01-01T00:00:00Z' },
+    spec: { padding: 'x'.repeat(10_000) },
+  };
+  const applied = { 'kubectl.kubernetes.io/last-applied-configuration': JSON.stringify(exported) };
+  const whole = { apiVersion, kind: 'EtcdSnapshot', metadata: { ...metadata, annotations: applied } };
+  expect(originOf(trim(whole))).toEqual({ namespace: 'a', name: 'b', uid: 'old' });
+  expect(JSON.stringify(trim(whole)).length).toBeLessThan(500);
+});

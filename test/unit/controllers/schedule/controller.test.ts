@@ -1,0 +1,38 @@
+// The running controller of schedules: a new schedule, and the end of its snapshot, each start a pass.
+import { afterEach, expect, test } from '@jest/globals';
+import { pino } from 'pino';
+import { budgetsWithin } from '../../../../src/controllers/runtime/budgets.ts';
+import { startSchedules } from '../../../../src/controllers/schedule/controller.ts';
+import { createMetrics } from '../../../../src/process/metrics.ts';
+import { failed, ScheduleGround } from '../../../support/loop/schedules.ts';
+
+let controller: ReturnType<typeof startSchedules> | undefined;
+afterEach(() => controller?.stop());
+
+test('a schedule takes its first snapshot at once, and hears how it ended', async () => {
+  const ground = new ScheduleGround();
+  await ground.create({ immediate: true });
+  let heard = (): void => undefined;
+  const hears = () => new Promise<void>((resolve) => (heard = resolve));
+  const log = pino({ level: 'info' }, { write: (line: string) => line.includes('decided') && heard() });
+  const first = hears();
+  controller = startSchedules({
+    kube: ground.kube,
+    writer: ground.kube,
+    namespaces: [],
+    budgets: budgetsWithin(),
+    worksIn: () => Promise.resolve(true),
+    mayWrite: () => undefined,
+    events: { record: () => undefined, flush: () => Promise.resolve() },
+    log,
+    metrics: createMetrics(),
+  });
+  await first;
+  expect(await ground.names()).toHaveLength(1);
+  const second = hears();
+  await ground.end(failed);
+  await second;
+  const ready = (await ground.schedule()).status?.conditions?.find(({ type }) => type === 'Ready');
+  expect(ready).toMatchObject({ status: 'False', reason: 'SnapshotFailed' });
+  expect([controller.stuck(), controller.denied()]).toEqual([undefined, undefined]);
+});

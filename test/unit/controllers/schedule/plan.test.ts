@@ -1,0 +1,210 @@
+// What a schedule does at an observation: which run is due, and which snapshots are deleted.
+import { describe, expect, test } from '@jest/globals';
+import type { EtcdSnapshot, EtcdSnapshotStatus } from '../../../../src/crd/schema/etcdsnapshot.ts';
+import type {
+  EtcdSnapshotScheduleSpec,
+  EtcdSnapshotScheduleStatus,
+} from '../../../../src/crd/schema/etcdsnapshotschedule.ts';
+import { labels } from '../../../../src/crd/labels.ts';
+import { messages } from '../../../../src/crd/schema/messages.ts';
+import type { ObservedSchedule } from '../../../../src/controllers/schedule/observed.ts';
+import { planSchedule } from '../../../../src/controllers/schedule/plan.ts';
+import { snapshotOf } from '../../../../src/controllers/schedule/snapshot-of.ts';
+import { at, clusterID, complete, failed, scheduleSpec } from '../../../support/loop/schedules.ts';
+import { exampleSpec } from '../cluster/desired/example.ts';
+
+interface Case {
+  readonly spec?: Partial<EtcdSnapshotScheduleSpec>;
+  readonly status?: Partial<EtcdSnapshotScheduleStatus>;
+  readonly snapshots?: readonly EtcdSnapshot[];
+  readonly size?: 0 | 3;
+  readonly lacksCluster?: true;
+  /** When the members of the cluster first started. */
+  readonly began?: string;
+  readonly deletingSince?: string;
+}
+
+/** The schedule is from noon on January 1. */
+const look = (
+  now: string,
+  { spec, status, snapshots = [], size = 3, lacksCluster, began, deletingSince }: Case = {},
+): ObservedSchedule => ({
+  now: Date.parse(`2026-01-${now}Z`),
+  schedule: {
+    metadata: { ...at, creationTimestamp: '2026-01-01T12:00:00Z' },
+    spec: scheduleSpec(spec),
+    ...(status === undefined ? {} : { status: { observedGeneration: 1, ...status } }),
+  },
+  snapshots,
+  others: [],
+  ...(deletingSince === undefined ? {} : { deletingSince: Date.parse(`2026-01-${deletingSince}Z`) }),
+  ...(lacksCluster === true
+    ? {}
+    : { cluster: { spec: exampleSpec({ size }), status: { observedGeneration: 1, clusterID, ...startOf(began) } } }),
+});
+
+const startOf = (day?: string) =>
+  day === undefined
+    ? {}
+    : {
+        bootstrap: {
+          members: [],
+          size: 3,
+          version: '3.6.16',
+          storage: { medium: 'Disk', size: '1Gi' },
+          token: 't',
+          startTime: `2026-01-${day}Z`,
+        },
+      };
+
+const taken = (day: string, status?: EtcdSnapshotStatus, more: Record<string, string> = {}): EtcdSnapshot => {
+  const time = `2026-01-${day}T02:00:00Z`;
+  const { metadata, spec } = snapshotOf(look('01T12:00:00').schedule, Date.parse(time));
+  return {
+    metadata: { ...metadata, creationTimestamp: time, labels: { ...metadata?.labels, ...more } },
+    spec,
+    ...(status === undefined ? {} : { status: { ...status, startTime: time } }),
+  };
+};
+
+function step(o: ObservedSchedule): string {
+  const { step, reason } = planSchedule(o);
+  if (step === undefined) return reason;
+  return step.kind === 'create'
+    ? `create ${new Date(step.due).toISOString().slice(8, 16)}`
+    : `delete ${step.snapshot.metadata?.name ?? ''}`;
+}
+
+const last = (day: string): Case => ({ status: { lastScheduleTime: `2026-01-${day}T02:00:00Z` } });
+
+describe('a run', () => {
+  test.each<[string, string, Case, string]>([
+    ['is not due before the first time after the creation', '01T12:10:00', {}, 'Scheduled'],
+    ['is due at its time', '02T02:00:00', {}, 'create 02T02:00'],
+    ['is due a second before its deadline', '02T02:10:00', {}, 'create 02T02:00'],
+    ['is left out after its deadline', '02T02:10:01', {}, 'Scheduled'],
+    ['happens once', '02T02:00:10', last('02'), 'Scheduled'],
+    ['is the newest of missed ones', '05T02:01:00', last('02'), 'create 05T02:00'],
+    ['waits for the one before', '03T02:00:00', { ...last('02'), snapshots: [taken('02')] }, 'WaitingForSnapshot'],
+    [
+      'does not wait for a failed one',
+      '03T02:00:00',
+      { ...last('02'), snapshots: [taken('02', failed)] },
+      'create 03T02:00',
+    ],
+    ['that an operator left unfinished is finished', '02T02:00:10', { snapshots: [taken('02')] }, 'create 02T02:00'],
+    ['is due after the clock was in the future', '03T02:00:00', last('20'), 'create 03T02:00'],
+    ['follows the time zone', '02T01:00:00', { spec: { timeZone: 'Europe/Berlin' } }, 'create 02T01:00'],
+    ['is immediate if the spec says so', '01T12:00:05', { spec: { immediate: true } }, 'create 01T12:00'],
+    [
+      'is immediate also after a long time without an operator',
+      '03T14:00:00',
+      { spec: { immediate: true } },
+      'create 03T02:00',
+    ],
+    ['is immediate only once', '02T01:00:00', { spec: { immediate: true }, ...last('01') }, 'Scheduled'],
+    [
+      'is immediate again after a restore',
+      '02T05:00:09',
+      { spec: { immediate: true }, ...last('02'), began: '02T05:00:00' },
+      'create 02T05:00',
+    ],
+    [
+      'is not immediate again if the restored cluster has a snapshot',
+      '03T05:00:00',
+      { spec: { immediate: true }, ...last('03'), began: '03T04:00:00', snapshots: [taken('03', complete)] },
+      'Scheduled',
+    ],
+    ['is left out while the schedule is suspended', '02T02:00:00', { spec: { suspend: true } }, 'Suspended'],
+    ['is left out while no member runs', '02T02:00:00', { size: 0 }, 'Hibernated'],
+    ['needs a cluster', '02T02:00:00', { lacksCluster: true }, 'ClusterNotFound'],
+    ['needs a day that exists', '02T02:00:00', { spec: { schedule: '0 0 30 2 *' } }, 'InvalidSchedule'],
+    ['needs a time zone that exists', '02T02:00:00', { spec: { timeZone: 'Europe/Atlantis' } }, 'InvalidSchedule'],
+  ])('%s', (_, now, some, does) => {
+    expect(step(look(now, some))).toBe(does);
+  });
+
+  test('in the stored zone Local is due by UTC, and the status says so', () => {
+    const o = look('02T02:00:00', { spec: { timeZone: 'Local' } });
+    expect(step(o)).toBe(step(look('02T02:00:00')));
+    expect(planSchedule(o).message).toContain('timeZone Local counts as UTC');
+  });
+
+  test('that cannot happen says what to change', () => {
+    expect(planSchedule(look('02T02:00:00', { spec: { schedule: '0 0 30 2 *' } }))).toMatchObject({
+      state: 'stalled',
+      message: messages.scheduleForm,
+    });
+  });
+});
+
+describe('old snapshots', () => {
+  const three = [taken('02', complete), taken('03', complete), taken('04', complete)];
+  const policy = { spec: { retention: { last: 1 } }, ...last('04') };
+  const corrupt: EtcdSnapshotStatus = { ...complete, contains: ['Corrupt'] };
+  const failures = [taken('02', failed), taken('03', failed), taken('04', failed)];
+
+  test.each<[string, Case, string]>([
+    ['stay without a policy', { ...last('04'), snapshots: three }, 'Scheduled'],
+    ['are deleted one at a time', { ...policy, snapshots: three, deletingSince: '04T02:59:55' }, 'Scheduled'],
+    [
+      'do not wait for a store that refuses',
+      { ...policy, snapshots: three, deletingSince: '04T02:59:00' },
+      'delete nightly-20260102-0200',
+    ],
+    ['are deleted, the oldest first', { ...policy, snapshots: three }, 'delete nightly-20260102-0200'],
+    [
+      'stay while the schedule is suspended',
+      { ...policy, spec: { ...policy.spec, suspend: true }, snapshots: three },
+      'Suspended',
+    ],
+    ['stay while the cluster is hibernated', { ...policy, size: 0, snapshots: three }, 'Hibernated'],
+    ['stay without their cluster', { ...policy, lacksCluster: true, snapshots: three }, 'ClusterNotFound'],
+    [
+      'stay with the label',
+      { ...policy, snapshots: [taken('02', complete, { [labels.keep]: '' }), taken('04', complete)] },
+      'Scheduled',
+    ],
+    [
+      'stay if they are the last of another cluster',
+      { ...policy, snapshots: [taken('02', { ...complete, clusterID: 'old' }), taken('04', complete)] },
+      'Scheduled',
+    ],
+    [
+      'stay if only corrupt ones follow',
+      { ...policy, snapshots: [taken('02', complete), taken('04', corrupt)] },
+      'Scheduled',
+    ],
+    [
+      'stay if only failed ones follow',
+      { ...policy, snapshots: [taken('02', complete), taken('03', failed), taken('04', failed)] },
+      'SnapshotFailed',
+    ],
+    ['that failed stay up to the limit', { ...last('04'), snapshots: failures }, 'SnapshotFailed'],
+    [
+      'that failed are deleted above it',
+      { ...last('04'), spec: { failedHistoryLimit: 2 }, snapshots: failures },
+      'delete nightly-20260102-0200',
+    ],
+  ])('%s', (_, some, does) => {
+    expect(step(look('04T03:00:00', some))).toBe(does);
+  });
+});
+
+test('a snapshot has the template, no owner, and a name that says when it was due', () => {
+  const template = { ...scheduleSpec().template, labels: { team: 'a' }, annotations: { note: 'b' } };
+  const { schedule } = look('02T02:00:00', { spec: { template } });
+  const { metadata, spec } = snapshotOf(schedule, Date.parse('2026-01-02T02:00:00Z'));
+  expect(metadata).toEqual({
+    namespace: 'prod',
+    name: 'nightly-20260102-0200',
+    labels: {
+      team: 'a',
+      'app.kubernetes.io/name': 'etcd',
+      'app.kubernetes.io/managed-by': 'etcd-operator',
+      'etcdoperator.dev/schedule': 'nightly',
+    },
+    annotations: { note: 'b' },
+  });
+  expect(spec).toEqual({ ...template.spec, clusterName: 'shop' });
+});

@@ -1,0 +1,226 @@
+// EtcdSnapshots that a backup tool brings back without their status.
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import { snapshotOf } from '../../../../src/controllers/schedule/snapshot-of.ts';
+import type { EtcdSnapshot } from '../../../../src/crd/schema/etcdsnapshot.ts';
+import { etcdSnapshots, etcdSnapshotSchedules } from '../../../../src/crd/kinds.ts';
+import { annotations, labels } from '../../../../src/crd/labels.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import {
+  kubectlApply,
+  plainTool,
+  velero,
+  withFinalizers,
+  withoutNote,
+  type Tool,
+} from '../../../support/builders/backup-tools.ts';
+import { scheduleSpec } from '../../../support/loop/schedules.ts';
+import {
+  at,
+  destination,
+  manifest,
+  refusal,
+  SnapshotGround,
+  Snapshots,
+  snapshotSpec,
+  stored,
+  taskOf,
+} from '../../../support/loop/snapshots.ts';
+
+let ground: SnapshotGround;
+let operator: Snapshots;
+/** The EtcdSnapshot `first`, as the backup has it. */
+let saved: EtcdSnapshot;
+
+const manifestName = 'prod/shop/first_1a2b3c4d_20260101T000000Z.json';
+const inStore: Answer = { ok: true, manifest, manifestName };
+const elsewhere = { type: 'VolumeClaim', prefix: 'copy', volumeClaim: { claimName: 'elsewhere' } } as const;
+
+async function passes(count: number, answer?: Answer): Promise<void> {
+  for (let left = count; left > 0; left -= 1) {
+    await (answer === undefined ? ground.agentsAre({}) : ground.agentsAnswer(answer));
+    await operator.pass();
+  }
+}
+
+/** A day later, in another Kubernetes cluster. */
+async function afterDisaster(): Promise<void> {
+  ground = new SnapshotGround();
+  ground.now += 86_400_000;
+  operator = new Snapshots(ground);
+  await ground.createSurroundings();
+}
+
+const bringBack = (object: EtcdSnapshot) => ground.others.create(etcdSnapshots, object);
+const status = async () => (await ground.snapshot())?.status;
+const tasks = async () => (await ground.agents()).map(taskOf);
+
+beforeEach(async () => {
+  ground = new SnapshotGround();
+  operator = new Snapshots(ground);
+  await ground.createSurroundings();
+  await ground.createCluster();
+  await ground.create({ deletionPolicy: 'Delete' });
+  await passes(4, inStore);
+  saved = await ground.others.get(etcdSnapshots, at);
+  await afterDisaster();
+});
+
+test('finds its data without its cluster, and has the status of the original again', async () => {
+  await bringBack(plainTool(saved));
+  await passes(1);
+  expect(await tasks()).toMatchObject([{ kind: 'Find', destination, manifest: manifestName }]);
+  await passes(2, inStore);
+  const { conditions: _, message: __, ...facts } = saved.status ?? {};
+  expect([await status(), await ground.agents(), operator.errors]).toMatchObject([facts, [], []]);
+});
+
+test('looks where the data went, whatever the cluster and the namespace are now', async () => {
+  await ground.createCluster({ destination: elsewhere });
+  const note = (saved.metadata?.annotations?.[annotations.origin] ?? '').replaceAll('prod', 'old');
+  await bringBack(plainTool(saved, { annotations: { [annotations.origin]: note } }));
+  await passes(1);
+  const old = { cluster: { namespace: 'old' }, manifest: manifestName.replace('prod', 'old') };
+  expect(await tasks()).toMatchObject([{ kind: 'Find', destination, ...old }]);
+});
+
+describe('beside a new cluster', () => {
+  beforeEach(() => ground.createCluster());
+
+  async function kindOfTask(object: EtcdSnapshot): Promise<unknown> {
+    await bringBack(object);
+    await passes(3);
+    return (await tasks()).map((task) => Object(task).kind).join();
+  }
+
+  test.each<[string, Tool]>([
+    ['Velero', velero],
+    ['kubectl apply', kubectlApply],
+    ['a tool that keeps finalizers', withFinalizers],
+  ])('one of version 0.1.0 is not taken again after %s', async (_, tool) => {
+    expect(await kindOfTask(tool(withoutNote(saved)))).toBe('Find');
+  });
+
+  test('nor is the one from before an upgrade of an earlier cluster', async () => {
+    const ours = { [labels.managedBy]: 'etcd-operator', [labels.clusterUID]: 'earlier' };
+    expect(await kindOfTask(plainTool(withoutNote(saved), { labels: ours }))).toBe('Find');
+  });
+
+  test.each<[string, () => EtcdSnapshot]>([
+    ['with the old name', () => ({ metadata: at, spec: saved.spec })],
+    ['with another name, from the old object', () => velero(saved, { name: 'second' })],
+    ['with another name, from an export of version 0.1.0', () => kubectlApply(withoutNote(saved), { name: 'second' })],
+    ['with nonsense in the note', () => plainTool(saved, { annotations: { [annotations.origin]: '[1' } })],
+  ])('a new one %s is taken', async (_, object) => {
+    expect(await kindOfTask(object())).toBe('Snapshot');
+  });
+
+  const hourMs = 3_600_000;
+  const nightly = { metadata: { ...at, name: 'nightly' }, spec: scheduleSpec() };
+
+  test.each<[string, number | undefined, string | undefined, string]>([
+    ['before its schedule is back', undefined, undefined, 'Find'],
+    ['after its schedule is back', 0, undefined, 'Find'],
+    ['whose schedule has had a later run', 9, '2026-01-01T23:00:00Z', 'Find'],
+    ['that its schedule has just created, but late', 9, '2026-01-01T22:00:00Z', 'Snapshot'],
+    ['that its schedule has not noted yet', 9, undefined, 'Snapshot'],
+  ])('a run without a note %s', async (_, ageHours, lastScheduleTime, kind) => {
+    if (ageHours !== undefined) {
+      ground.now -= ageHours * hourMs;
+      await ground.others.create(etcdSnapshotSchedules, nightly);
+      const patch = { metadata: {}, status: { lastScheduleTime } };
+      await ground.others.patch(etcdSnapshotSchedules, nightly.metadata, patch, 'status');
+      ground.now += ageHours * hourMs;
+    }
+    expect(await kindOfTask(snapshotOf(nightly, ground.now - 2 * hourMs))).toBe(kind);
+  });
+
+  test('if the data is gone, the status says so, and an edit only looks again', async () => {
+    await bringBack(plainTool(saved));
+    await passes(3, refusal('SnapshotNotFound', 'The store has no such snapshot.'));
+    expect(await status()).toMatchObject({ result: 'Failed', message: expect.stringContaining('no such snapshot') });
+    const edit = { metadata: { annotations: { [annotations.origin]: null } }, spec: { timeout: '2h' } };
+    await ground.others.patch(etcdSnapshots, at, edit);
+    ground.now += 1_000;
+    await passes(2);
+    expect(await tasks()).toMatchObject([{ kind: 'Find' }]);
+  });
+
+  test('an edit names a store that has moved', async () => {
+    await bringBack(plainTool(saved));
+    await passes(3, refusal('StoreUnreachable'));
+    await ground.others.patch(etcdSnapshots, at, { spec: { destination: elsewhere } });
+    await passes(2);
+    expect(await tasks()).toMatchObject([{ destination: elsewhere, manifest: `copy/${manifestName}` }]);
+    await passes(1, { ...inStore, manifestName: `copy/${manifestName}` });
+    expect((await status())?.uri).toBe('pvc://elsewhere/copy/prod/shop/x.db.zst');
+  });
+
+  test('a store that refuses is asked again, also after the timeout', async () => {
+    await bringBack(plainTool(saved));
+    await passes(3, refusal('StoreRefused'));
+    ground.now += 2 * hourMs;
+    await passes(2, inStore);
+    expect((await status())?.result).toBe('Succeeded');
+  });
+
+  test('its deletion leaves the data, also beside a newer snapshot', async () => {
+    await bringBack(withFinalizers(saved));
+    await passes(3, inStore);
+    await ground.create({}, 'second');
+    await passes(3, stored);
+    ground.others.deleteBy(etcdSnapshots, at, 'Background');
+    await passes(1);
+    expect([await ground.snapshot(), await tasks(), operator.events.at(-1)?.reason]).toEqual([
+      undefined,
+      [],
+      'KeepingData',
+    ]);
+  });
+
+  test('nor does one with the status of an attempt delete what its original has completed since then', async () => {
+    await bringBack(withFinalizers(saved));
+    const conditions = saved.status?.conditions;
+    const patch = { metadata: {}, status: { conditions, incompleteLocation: saved.status?.location } };
+    await ground.others.patch(etcdSnapshots, at, patch, 'status');
+    ground.others.deleteBy(etcdSnapshots, at, 'Background');
+    await passes(1);
+    expect([await tasks(), await ground.snapshot()]).toEqual([[], undefined]);
+  });
+
+  test('one that was backed up before it could begin is not taken either', async () => {
+    await ground.create({ clusterName: 'later' });
+    await passes(1);
+    const early = await ground.others.get(etcdSnapshots, at);
+    await afterDisaster();
+    await ground.createCluster();
+    expect(await kindOfTask({ ...plainTool(early), spec: snapshotSpec() })).toBe('Find');
+  });
+
+  test('a policy that refuses the note stops no snapshot', async () => {
+    await ground.create();
+    ground.kube.fail({ verb: 'patch', kind: 'EtcdSnapshot', error: new KubeError('Forbidden', 'denied') });
+    await passes(2, stored);
+    expect([(await status())?.result, operator.errors]).toEqual(['Succeeded', []]);
+  });
+});
+
+test('one of version 0.1.0 waits for the cluster that names its store', async () => {
+  await bringBack(velero(withoutNote(saved)));
+  await passes(1);
+  ground.now += 7_200_000;
+  await passes(1);
+  expect([(await status())?.result, await tasks()]).toEqual([undefined, []]);
+  await ground.createCluster();
+  await passes(1);
+  expect(await tasks()).toMatchObject([{ kind: 'Find', destination, snapshot: { name: at.name } }]);
+});
+
+test('a complete snapshot of version 0.1.0 gets the note, and nothing else', async () => {
+  await bringBack(withFinalizers(withoutNote(saved)));
+  const patch = { metadata: {}, status: saved.status };
+  await ground.others.patch(etcdSnapshots, at, patch, 'status');
+  await passes(2);
+  expect(ground.kube.writes).toMatchObject([{ verb: 'patch', kind: 'EtcdSnapshot' }]);
+  expect((await ground.snapshot())?.metadata?.annotations?.[annotations.origin]).toContain(manifestName);
+});

@@ -1,0 +1,47 @@
+// Which member a snapshot is taken of. No snapshot ever has data that clients do not get.
+import { beforeEach, expect, test } from '@jest/globals';
+import { etcdClusters } from '../../../../src/crd/kinds.ts';
+import { inQuorumGate } from '../../../../src/crd/labels.ts';
+import { pods } from '../../../../src/kube/objects.ts';
+import { at, SnapshotGround, Snapshots, taskOf } from '../../../support/loop/snapshots.ts';
+
+let ground: SnapshotGround;
+
+beforeEach(async () => {
+  ground = new SnapshotGround();
+  await ground.createSurroundings();
+  await ground.createCluster();
+});
+
+/** A comparison has found these hashes. */
+async function compared(hashes: readonly string[]): Promise<void> {
+  const members = ['shop-a', 'shop-b', 'shop-c'].map((name, index) => ({ name, hash: hashes[index] ?? '' }));
+  const plan = { kind: 'Stalled', reason: 'Corrupt', message: '', sinceTime: '2026-01-01T00:00:00Z' };
+  const patch = {
+    metadata: {},
+    status: { plan, integrity: { comparedTime: '2026-01-01T00:00:00Z', members } },
+  };
+  await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, patch, 'status');
+}
+
+async function taken(): Promise<readonly unknown[]> {
+  await new Snapshots(ground).pass();
+  return (await ground.agents()).map(taskOf);
+}
+
+test('not the one that clients cannot use, for example because it has wrong data', async () => {
+  const closed = { metadata: {}, status: { conditions: [{ type: inQuorumGate, status: 'False' }] } };
+  await ground.others.patch(pods, { ...at, name: 'shop-b' }, closed, 'status');
+  await compared(['1', '2', '1']);
+  await ground.create();
+  expect(await taken()).toMatchObject([{ member: { name: 'shop-c' } }]);
+});
+
+test('none while nobody knows whose data is right, unless a person wants it anyway', async () => {
+  await compared(['1', '2', '3']);
+  await ground.create();
+  expect(await taken()).toEqual([]);
+  expect((await ground.snapshot())?.status?.conditions?.[0]).toMatchObject({ reason: 'HeldByCorrupt' });
+  await ground.create({ ignoreAlarms: true }, 'second');
+  expect(await taken()).toMatchObject([{ snapshot: { name: 'second' } }]);
+});

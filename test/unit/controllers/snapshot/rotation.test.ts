@@ -1,0 +1,156 @@
+// The Secrets and the ServiceAccount that have stored a snapshot are replaced later.
+import { beforeEach, expect, test } from '@jest/globals';
+import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import { createAgentPod } from '../../../../src/controllers/agent-pod/create.ts';
+import { observeRestore } from '../../../../src/controllers/cluster/observe/by-name.ts';
+import type { Destination } from '../../../../src/crd/schema/destination.ts';
+import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import type { Kube } from '../../../../src/kube/kube.ts';
+import { secrets, type Pod } from '../../../../src/kube/objects.ts';
+import { agents } from '../../../support/builders/agents.ts';
+import { plainTool } from '../../../support/builders/backup-tools.ts';
+import { guardedKube } from '../../../support/loop/loop.ts';
+import { at, manifest, refusal, SnapshotGround, Snapshots, taskOf } from '../../../support/loop/snapshots.ts';
+
+let ground: SnapshotGround;
+let operator: Snapshots;
+
+const store = (credentialsSecret: string, endpoint = 'https://a.example.com', bucket = 'backups'): Destination => ({
+  type: 'S3',
+  s3: { bucket, endpoint, pathStyle: true, credentialsSecret },
+});
+const [old, rotated, moved] = [store('keys'), store('keys2'), store('keys2', 'https://b.example.com')];
+const inStore: Answer = { ok: true, manifest, manifestName: 'prod/shop/first_00000000_20260101T000000Z.json' };
+const shop = { ...at, name: 'shop' };
+
+beforeEach(async () => {
+  ground = new SnapshotGround();
+  operator = new Snapshots(ground);
+  await ground.createSurroundings();
+  await ground.createCluster({ destination: old, agent: { serviceAccountName: 'old' } });
+  await ground.create({ deletionPolicy: 'Delete' });
+  await ground.create({}, 'second');
+  for (const _ of [1, 2, 3, 4]) {
+    await operator.pass();
+    await ground.agentsAnswer(inStore);
+  }
+});
+
+const rotate = (destination: Destination) =>
+  ground.others.patch(etcdClusters, shop, { spec: { backup: { destination, agent: { serviceAccountName: 'new' } } } });
+const edit = (destination: Destination) => ground.others.patch(etcdSnapshots, at, { spec: { destination } });
+const deleteSnapshot = async () =>
+  ground.others.delete(etcdSnapshots, at, (await ground.snapshot())?.metadata?.uid ?? '');
+
+/** What the agents are asked for until the first pause, if the store refuses them all. */
+async function round(): Promise<unknown[]> {
+  ground.now += 1_000;
+  await operator.pass();
+  const [agent] = await ground.agents();
+  if (agent === undefined) return [];
+  await ground.agentsAnswer(refusal('StoreRefused'));
+  await operator.pass();
+  await ground.agentsAre({});
+  const { destination, mustExist } = Object(taskOf(agent));
+  return [[destination, agent.spec?.serviceAccountName, mustExist], ...(await round())];
+}
+
+test.each<[string, Destination, Destination | undefined, unknown[]]>([
+  ['the new Secret of the cluster', rotated, undefined, [rotated, 'new', undefined]],
+  ['the new Secret of the EtcdSnapshot', moved, rotated, [rotated, 'new', undefined]],
+  ['an endpoint of the EtcdSnapshot, where the data must exist', old, moved, [moved, 'new', true]],
+  ['no other endpoint of the cluster', moved, undefined, [old, 'new', undefined]],
+  ['no other bucket', old, store('keys2', undefined, 'other'), [old, 'new', undefined]],
+])('after the way that stored the data, a deletion tries %s', async (_, ofCluster, own, second) => {
+  await rotate(ofCluster);
+  if (own !== undefined) await edit(own);
+  await deleteSnapshot();
+  const asBefore = [old, 'old', second[2]];
+  expect(await round()).toEqual([asBefore, second]);
+  ground.now += 600_000;
+  expect(await round()).toEqual([asBefore, second]);
+});
+
+test.each<[Destination, Destination[]]>([
+  [rotated, [old, rotated]],
+  [moved, [old]],
+])('a copy looks with the Secret of its cluster, but in no other store: %#', async (destination, tried) => {
+  const saved = await ground.others.get(etcdSnapshots, at);
+  ground = new SnapshotGround();
+  operator = new Snapshots(ground);
+  await ground.createSurroundings();
+  await ground.createCluster({ destination });
+  await ground.others.create(etcdSnapshots, plainTool(saved));
+  expect(await round()).toEqual(tried.map((each) => [each, undefined, undefined]));
+});
+
+test.each<
+  [string, Destination, Destination | undefined, 'exists' | 'gone' | 'unknown', Destination, string | undefined]
+>([
+  ['the old Secret while it exists', rotated, undefined, 'exists', old, 'old'],
+  ['the old Secret in doubt', rotated, undefined, 'unknown', old, 'old'],
+  ['the Secret of the cluster after that', rotated, undefined, 'gone', rotated, undefined],
+  ['no other store of the cluster', moved, undefined, 'gone', old, 'old'],
+  ['an edit of the EtcdSnapshot, without the old identity', old, moved, 'unknown', moved, undefined],
+])('a restore takes %s', async (...[, ofCluster, own, secret, destination, account]) => {
+  await rotate(ofCluster);
+  if (own !== undefined) await edit(own);
+  for (const name of secret === 'gone' ? ['keys2'] : ['keys', 'keys2'])
+    await ground.others.create(secrets, { metadata: { ...at, name } });
+  const plain = guardedKube(
+    () => ground.kube,
+    (_, go) => go(),
+  );
+  const blind: Kube = {
+    ...plain,
+    get: (kind, name) =>
+      kind.plural === 'secrets' ? Promise.reject(new KubeError('Forbidden', 'no')) : plain.get(kind, name),
+  };
+  const { status: _, spec, ...cluster } = await ground.others.get(etcdClusters, shop);
+  const bootstrap = { restore: { source: 'Snapshot', snapshotName: at.name } } as const;
+  const restored = { ...cluster, spec: { ...spec, bootstrap } };
+  const { location } = (await observeRestore(secret === 'unknown' ? blind : plain, agents, restored, ground.now)) ?? {};
+  expect([location?.destination, location?.serviceAccountName]).toEqual([destination, account]);
+});
+
+test.each([
+  ['error looking up service account prod/old: serviceaccount "old" not found', ['old', 'new']],
+  ['exceeded quota', ['old']],
+])('only a ServiceAccount that is gone is replaced: %s', async (words, expected) => {
+  const tried: unknown[] = [];
+  const refusing: Kube = {
+    ...guardedKube(
+      () => ground.kube,
+      (_, go) => go(),
+    ),
+    create(_, object) {
+      tried.push(Object(object).spec.serviceAccountName);
+      return Promise.reject(new KubeError('Forbidden', words));
+    },
+  };
+  const pod: Pod = { metadata: at, spec: { serviceAccountName: 'old', containers: [] } };
+  await expect(createAgentPod(refusing, pod, 'new')).rejects.toThrow(words);
+  expect(tried).toEqual(expected);
+});
+
+test('a PVC that is missing is not blamed on the settings', async () => {
+  await ground.others.delete(etcdClusters, shop, (await ground.others.get(etcdClusters, shop)).metadata?.uid ?? '');
+  await deleteSnapshot();
+  await operator.pass();
+  const message = '0/1 nodes are available: persistentvolumeclaim "backups" not found. not found';
+  await ground.agentsAre({ conditions: [{ type: 'PodScheduled', status: 'False', message }] });
+  await operator.pass();
+  expect((await ground.snapshot())?.status?.message).toMatch(/PVC backups[^.]*\.$/);
+});
+
+test('a deletion gets the ServiceAccount of today in its first attempt, if the old one is gone', async () => {
+  await rotate(old);
+  await deleteSnapshot();
+  const refusals = [new KubeError('Forbidden', 'serviceaccount "old" not found')];
+  await new Snapshots(ground, (write, go) => {
+    const refused = write === 'create Pod' ? refusals.pop() : undefined;
+    return refused === undefined ? go() : Promise.reject(refused);
+  }).pass();
+  expect(await ground.agents()).toMatchObject([{ spec: { serviceAccountName: 'new' } }]);
+});

@@ -1,0 +1,326 @@
+// Taking a snapshot, from the EtcdSnapshot to its complete status: who is asked, what is reported, and what follows after a failure.
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import type { Answer } from '../../../../src/agent/protocol/task.ts';
+import type { EtcdSnapshotSpec } from '../../../../src/crd/schema/etcdsnapshot.ts';
+import { etcdClusters, etcdSnapshots } from '../../../../src/crd/kinds.ts';
+import { KubeError } from '../../../../src/errors.ts';
+import { pods } from '../../../../src/kube/objects.ts';
+import { stopping } from '../../../support/loop/loop.ts';
+import {
+  at,
+  destination,
+  ended,
+  manifest,
+  refusal,
+  running,
+  SnapshotGround,
+  Snapshots,
+  stored,
+  taskOf,
+} from '../../../support/loop/snapshots.ts';
+
+let ground: SnapshotGround;
+let operator: Snapshots;
+
+beforeEach(async () => {
+  ground = new SnapshotGround();
+  operator = new Snapshots(ground);
+  await ground.createSurroundings();
+});
+
+const elsewhere = { type: 'VolumeClaim', volumeClaim: { claimName: 'elsewhere' } } as const;
+const { hashKV: _, ...withoutHash } = manifest;
+
+const status = async () => (await ground.snapshot())?.status;
+const conditions = async () => (await status())?.conditions?.map(({ type, status: is }) => `${type} ${is}`).join(', ');
+const reason = async () => (await status())?.conditions?.[0]?.reason;
+const tasks = async () => (await ground.agents()).map(taskOf);
+
+/** Two passes: the first one after an end only clears up. */
+async function after(ms: number): Promise<void> {
+  ground.now += ms;
+  await operator.pass();
+  await ground.agentsAre({});
+  await operator.pass();
+}
+
+describe('a snapshot', () => {
+  beforeEach(async () => {
+    await ground.createCluster();
+    await ground.create();
+    await operator.pass();
+  });
+
+  test('is complete with a warning of its agent, and shows it', async () => {
+    await ground.agentsAnswer({ ok: true, manifest, manifestName: 'prod/shop/x.json', warning: 'It has no hash.' });
+    await operator.pass();
+    expect(await status()).toMatchObject({ result: 'Succeeded', message: expect.stringContaining('It has no hash.') });
+  });
+
+  test('is taken by an agent from a healthy follower, into the destination of the cluster', async () => {
+    expect(await tasks()).toEqual([
+      {
+        kind: 'Snapshot',
+        snapshot: { ...at, uid: expect.any(String) },
+        cluster: { ...at, name: 'shop', id: 'cafe' },
+        member: { name: 'shop-b', host: '10.0.0.2', serverName: 'shop-b.shop-peers.prod.svc', id: '2a' },
+        destination,
+        compression: 'Zstd',
+        recipients: [],
+        verify: 'Checksum',
+        ignoreAlarms: false,
+        startTime: '2026-01-01T00:00:00Z',
+        earliestTime: '2026-01-01T00:00:00Z',
+      },
+    ]);
+    expect(await conditions()).toBe('Ready False, Reconciling True, Stalled False, Complete False');
+  });
+
+  test('shows its progress', async () => {
+    await ground.agentsAre(running);
+    const [agent] = await ground.agents();
+    ground.others.writeLog(
+      { ...at, name: agent?.metadata?.name ?? '' },
+      'agent',
+      '{"progressPercent":5}\n{"progressPercent":37}\n',
+    );
+    await operator.pass();
+    expect(await status()).toMatchObject({ progressPercent: 37 });
+    expect(operator.nextMs).toBe(2_000);
+  });
+
+  test('is complete with what is inside, and its agent is deleted', async () => {
+    await ground.agentsAnswer(stored);
+    await operator.pass();
+    expect(await status()).toMatchObject({
+      result: 'Succeeded',
+      message: expect.stringMatching(/4711.*x\.db\.zst/),
+      progressPercent: 100,
+      uri: 'pvc://backups/prod/shop/x.db.zst',
+      location: { destination, manifest: 'prod/shop/x.json' },
+      size: '1Mi',
+      uncompressedSize: '2Mi',
+      revision: '4711',
+      hash: '12',
+      clusterID: 'cafe',
+      contains: ['Auth'],
+    });
+    expect(await conditions()).toBe('Ready True, Reconciling False, Stalled False, Complete True');
+    await ground.agentsAre({});
+    expect([await ground.agents(), operator.errors]).toEqual([[], []]);
+    const complete = await status();
+    await after(100_000_000);
+    expect([await status(), await ground.agents()]).toEqual([complete, []]);
+  });
+
+  test('is where its agent has put it, also if the destination changes a moment later', async () => {
+    await ground.agentsAnswer(stored);
+    await ground.others.patch(etcdSnapshots, at, { spec: { destination: elsewhere } });
+    await operator.pass();
+    expect(await status()).toMatchObject({
+      result: 'Succeeded',
+      location: { destination },
+      uri: 'pvc://backups/prod/shop/x.db.zst',
+    });
+  });
+
+  test.each<[string, Partial<EtcdSnapshotSpec>]>([
+    ['encrypted', { encryption: { recipients: ['age1'] } }],
+    ['compressed in another way', { compression: 'None' }],
+    ['proven by a restore, and has no hash for that', { verify: 'Restore' }],
+  ])('is taken again if a change asks for one that is %s', async (_, spec) => {
+    await ground.agentsAnswer({ ok: true, manifest: withoutHash, manifestName: 'prod/shop/x.json' });
+    await ground.others.patch(etcdSnapshots, at, { spec });
+    await operator.pass();
+    expect(await status()).not.toHaveProperty('result');
+    await ground.agentsAre({});
+    await operator.pass();
+    expect(await tasks()).toMatchObject([{ kind: 'Snapshot' }]);
+  });
+
+  test.each<[Answer, string]>([
+    [refusal('StoreUnreachable', 'Connection refused.'), 'Stalled False'],
+    [refusal('StoreRefused'), 'Stalled True'],
+  ])('after %j says why, and tries again later with another member', async (answer, stalled) => {
+    await ground.agentsAnswer(answer);
+    await operator.pass();
+    const [why, message] = answer.ok ? [] : [answer.reason, answer.message];
+    expect([await reason(), (await conditions())?.includes(stalled)]).toEqual([why, true]);
+    expect(await status()).toMatchObject({
+      message: expect.stringMatching(`${message ?? ''}.*2026-01-01T00:00:10Z`),
+      lastFailure: { attempt: 1, reason: why },
+    });
+    expect(operator.nextMs).toBe(10_000);
+    await after(9_000);
+    expect([await ground.agents(), await reason()]).toEqual([[], why]);
+    await after(1_000);
+    expect(await tasks()).toMatchObject([{ member: { name: 'shop-c' } }]);
+  });
+
+  test('an edit ends the pause after a failure', async () => {
+    await ground.agentsAnswer(refusal('StoreRefused'));
+    await after(0);
+    expect(await ground.agents()).toEqual([]);
+    const other = { type: 'VolumeClaim' as const, volumeClaim: { claimName: 'other' } };
+    await ground.others.patch(etcdSnapshots, at, { spec: { destination: other } });
+    await operator.pass();
+    expect(await tasks()).toMatchObject([{ destination: other }]);
+  });
+
+  test('an edit stops an agent that was asked for something else, and a longer timeout does not', async () => {
+    await ground.agentsAre(running);
+    await ground.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
+    await operator.pass();
+    expect((await ground.agents()).map(({ metadata }) => metadata?.deletionTimestamp)).toEqual([undefined]);
+    await ground.others.patch(etcdSnapshots, at, { spec: { compression: 'None' } });
+    await after(0);
+    expect(await tasks()).toMatchObject([{ compression: 'None' }]);
+  });
+
+  test.each([
+    ['is killed', { phase: 'Failed', containerStatuses: [ended({ exitCode: 137, reason: 'OOMKilled' })] }, 'OOMKilled'],
+    ['is evicted', { phase: 'Failed', reason: 'Evicted', message: 'The node was low on memory.' }, 'low on memory'],
+  ])('an agent that %s is an attempt that failed', async (_, pod, words) => {
+    await ground.agentsAre(pod);
+    await operator.pass();
+    expect([await reason(), (await status())?.message]).toEqual([
+      'SnapshotInterrupted',
+      expect.stringContaining(words),
+    ]);
+  });
+
+  test('a Pod that Kubernetes refuses has a reason, and is tried again later', async () => {
+    await ground.create({}, 'second');
+    const error = new KubeError('Forbidden', 'create Pod: exceeded quota: agents');
+    ground.kube.fail({ verb: 'create', kind: 'Pod', error });
+    await operator.pass();
+    expect((await ground.snapshot('second'))?.status?.lastFailure).toMatchObject({
+      attempt: 1,
+      reason: 'AgentNotStarted',
+      message: expect.stringContaining('exceeded quota'),
+    });
+    expect([operator.errors, operator.nextMs]).toEqual([[], 10_000]);
+    ground.now += 10_000;
+    await operator.pass();
+    expect(await ground.agents()).toHaveLength(2);
+  });
+
+  test('a Pod that is deleted by another is created again', async () => {
+    await ground.agentsAre(running);
+    const [{ metadata } = {}] = await ground.agents();
+    await ground.others.delete(pods, { ...at, name: metadata?.name ?? '' }, metadata?.uid ?? '');
+    await operator.pass();
+    expect(await ground.agents()).toHaveLength(1);
+    await ground.agentsAre({});
+    await operator.pass();
+    expect(await tasks()).toMatchObject([{ kind: 'Snapshot' }]);
+  });
+
+  test.each([{}, { compression: 'None' as const }])(
+    'a Pod on a lost node blocks no attempt, nor an edit: %j',
+    async (spec) => {
+      const [{ metadata } = {}] = await ground.agents();
+      const agent = { ...at, name: metadata?.name ?? '' };
+      await ground.others.patch(pods, agent, { spec: { nodeName: 'lost' } });
+      await ground.others.delete(pods, agent, metadata?.uid ?? '');
+      await ground.others.patch(etcdSnapshots, at, { spec });
+      ground.now += 120_000;
+      await operator.pass();
+      expect(await reason()).toBe('SnapshotInterrupted');
+      ground.now += 10_000;
+      await operator.pass();
+      expect(await ground.agents()).toHaveLength(2);
+    },
+  );
+
+  test('a Pod that cannot start says why, and is replaced after five minutes', async () => {
+    const message = 'persistentvolumeclaim "backups" not found';
+    await ground.agentsAre({ phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False', message }] });
+    await operator.pass();
+    expect(await reason()).toBe('AgentNotStarted');
+    expect((await status())?.message).toContain('PVC backups');
+    ground.now += 300_000;
+    await operator.pass();
+    expect(await status()).toMatchObject({ lastFailure: { attempt: 1, reason: 'AgentNotStarted' } });
+  });
+
+  test('the next attempt begins only after an earlier Pod, which started late, is deleted', async () => {
+    ground.now += 300_000;
+    ground.kube.fail({ verb: 'delete', kind: 'Pod', error: new KubeError('Unavailable', 'away') });
+    await operator.pass();
+    await ground.agentsAre(running);
+    ground.now += 10_000;
+    await operator.pass();
+    expect(await ground.agents()).toEqual([]);
+    await operator.pass();
+    expect(await ground.agents()).toHaveLength(1);
+  });
+
+  test('fails after its timeout with the last words, and an edit starts it again', async () => {
+    await ground.agentsAnswer(refusal('StoreRefused'));
+    await operator.pass();
+    ground.now += 3_600_000;
+    await operator.pass();
+    expect(await status()).toMatchObject({
+      result: 'Failed',
+      message: expect.stringMatching(/\b1h\b.*Access Denied/),
+    });
+    expect(await conditions()).toBe('Ready False, Reconciling False, Stalled True, Complete False');
+    await after(1_000_000);
+    expect([await ground.agents(), await reason()]).toEqual([[], 'SnapshotFailed']);
+    await ground.others.patch(etcdSnapshots, at, { spec: { timeout: '2h' } });
+    await operator.pass();
+    expect([await tasks(), (await status())?.result]).toEqual([
+      [expect.objectContaining({ kind: 'Snapshot' })],
+      undefined,
+    ]);
+  });
+});
+
+describe('what is missing has a reason, and the snapshot continues when it is there', () => {
+  test.each<[string, string, () => Promise<void>]>([
+    ['a cluster', 'ClusterNotFound', () => Promise.resolve()],
+    ['a destination', 'NoDestination', () => ground.createCluster({})],
+    [
+      'a healthy member',
+      'NoHealthyMember',
+      async () => {
+        await ground.createCluster();
+        const status = { metadata: {}, status: { members: null } };
+        await ground.others.patch(etcdClusters, { ...at, name: 'shop' }, status, 'status');
+      },
+    ],
+    [
+      'the right to read the own Pod',
+      'UnknownImage',
+      async () => {
+        await ground.createCluster();
+        ground.others.remove(pods, { namespace: 'operators', name: 'op' });
+      },
+    ],
+  ])('%s', async (_, why, prepare) => {
+    await prepare();
+    await ground.create();
+    await operator.pass();
+    expect([await reason(), await ground.agents()]).toEqual([why, []]);
+    expect(operator.nextMs).toBe(5_000);
+  });
+});
+
+describe('an operator that stops at any write', () => {
+  const writes = [1, 2, 3, 4, 5, 6];
+  test.each(writes.flatMap((n) => [[n, 'before'] as const, [n, 'after'] as const]))(
+    'write %i, %s it: the next operator completes the snapshot, with one agent at a time',
+    async (n, when) => {
+      await ground.createCluster();
+      await ground.create({ deletionPolicy: 'Delete' });
+      const first = new Snapshots(ground, stopping(n, when));
+      for (const each of [first, first, first, operator, operator, operator, operator]) {
+        await each.pass();
+        expect((await ground.agents()).length).toBeLessThan(2);
+        await ground.agentsAnswer(stored);
+      }
+      expect([(await status())?.result, await ground.agents(), operator.errors]).toEqual(['Succeeded', [], []]);
+    },
+  );
+});

@@ -1,0 +1,114 @@
+// The Secret of an EtcdUser while the CAs of its cluster change: its login works at each moment.
+import { X509Certificate } from 'node:crypto';
+import { beforeEach, expect, test } from '@jest/globals';
+import { configMaps, secrets } from '../../../../src/kube/objects.ts';
+import { blocksIn, isFrom } from '../../../../src/pki/certificate.ts';
+import { issueAuthority, issueLeaf } from '../../../../src/pki/issue.ts';
+import { encode } from '../../../../src/pki/secret-data.ts';
+import { Bindings, itsSecret, valuesOf } from '../../../support/loop/bindings.ts';
+import { edit } from '../../../support/loop/lifecycle.ts';
+import { at } from '../../../support/loop/loop.ts';
+import { ask } from '../../../support/loop/operations.ts';
+
+const minute = 60_000;
+let b: Bindings;
+
+beforeEach(async () => {
+  b = new Bindings();
+  await b.ready();
+  b.ground.now += 60 * minute;
+});
+
+const trusted = async () =>
+  blocksIn((await b.ground.others.get(configMaps, { ...at, name: 'shop-trust' })).data?.['client-ca.crt'] ?? '');
+const shown = async () =>
+  valuesOf(await b.ground.others.get(secrets, { ...at, name: 'shop-server-tls' }))['tls.crt'] ?? '';
+
+/** Both sides accept each other. */
+async function works(values: Record<string, string> = {}): Promise<boolean> {
+  const server = await shown();
+  const knowsServer = blocksIn(values['ca.crt'] ?? '').some((authority) => isFrom(server, authority));
+  return knowsServer && (await trusted()).some((authority) => isFrom(values['tls.crt'] ?? '', authority));
+}
+
+/** Steps of three minutes, in which the controller of users has its pass or not. The application has the Secret of three steps ago. */
+async function goOn(steps: number, hasPass: (step: number) => boolean = () => true): Promise<void> {
+  const seen = [await b.values()];
+  for (let step = 0; step < steps; step += 1) {
+    await b.certify();
+    if (hasPass(step)) await b.settle();
+    seen.push(await b.values());
+    expect([step, await works(seen.at(-4) ?? seen[0]), await works(seen.at(-1))]).toEqual([step, true, true]);
+    b.ground.now += 3 * minute;
+  }
+}
+
+test.each([
+  ['at once', () => true],
+  ['half an hour late at each step', (step: number) => step % 14 === 10],
+])(
+  'RotateCertificates locks nobody out if the Secret follows %s',
+  async (_, hasPass) => {
+    const [before] = await trusted();
+    await ask(b.ground, 'now', { type: 'RotateCertificates' });
+    await goOn(32, hasPass);
+    expect(await trusted()).toHaveLength(1);
+    expect(await trusted()).not.toContain(before);
+  },
+  60_000,
+);
+
+test('members show a certificate of another issuer only when the Secret has its CA', async () => {
+  const lifetime = { startsAt: b.ground.now - minute, endsAt: b.ground.now + 100_000 * minute };
+  const authority = await issueAuthority('company', lifetime);
+  const leaf = await issueLeaf(authority, {
+    commonName: 'etcd',
+    names: ['shop-client.prod.svc', '*.shop-peers.prod.svc', 'shop-client.prod.svc.cluster.local'],
+    ...lifetime,
+  });
+  const data = encode({ 'tls.crt': leaf.certificate, 'tls.key': leaf.key, 'ca.crt': authority.certificate });
+  await b.ground.others.create(secrets, { metadata: { ...at, name: 'own' }, data });
+  await edit(b.ground, { tls: { client: { issuer: { type: 'Secret', secretName: 'own' } } } });
+  await goOn(14, (step) => step >= 7);
+  const server = new X509Certificate(await shown());
+  expect([server.issuer, server.checkHost((await b.values())?.['host'] ?? '')]).toEqual([
+    'CN=company',
+    'shop-client.prod.svc',
+  ]);
+}, 60_000);
+
+async function rotateWithoutUser(steps: number, minutes: number): Promise<void> {
+  await ask(b.ground, 'now', { type: 'RotateCertificates' });
+  for (let step = 0; step < steps; step += 1) {
+    await b.certify();
+    await b.settle();
+    b.ground.now += minutes * minute;
+  }
+}
+
+test('a user that is refused holds up each step for six hours, and no longer', async () => {
+  const [before] = await trusted();
+  await b.edit({ permissions: [{ access: 'Read', prefix: '/outside/' }] });
+  await rotateWithoutUser(4, 175);
+  expect(await trusted()).toContain(before);
+  b.ground.now += 6 * 60 * minute;
+  await b.certify();
+  expect(await trusted()).not.toContain(before);
+});
+
+test('a user without a delegation holds up nothing', async () => {
+  const [before] = await trusted();
+  await edit(b.ground, { auth: { delegations: [] } });
+  await rotateWithoutUser(3, 11);
+  expect(await trusted()).not.toContain(before);
+});
+
+test('a user that needs the lost key of a CA does not hold up the next one', async () => {
+  b.ground.others.remove(secrets, { ...at, name: 'shop-client-ca' });
+  b.ground.others.remove(secrets, itsSecret);
+  await b.certify();
+  expect(await b.settle()).toBe('Reconciling WaitingForKeys');
+  b.ground.now += 11 * minute;
+  await b.certify();
+  expect([await b.settle(), await works(await b.values())]).toEqual(['Ready LoginWorks', true]);
+});

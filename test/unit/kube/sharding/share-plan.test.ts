@@ -1,0 +1,160 @@
+// Who should have which share, and how the Lease says it.
+import { describe, expect, test } from '@jest/globals';
+import { planShares, type Replica } from '../../../../src/kube/sharding/share-plan.ts';
+import {
+  allShares,
+  nobody,
+  shareOf,
+  sharesOf,
+  signsIn,
+  tableIn,
+  writtenSign,
+  writtenTable,
+} from '../../../../src/kube/sharding/share-table.ts';
+import { drawing } from '../../../support/share.ts';
+
+const replica = (identity: string, more: Partial<Replica> = {}): Replica => ({
+  identity,
+  state: 'Working',
+  silentMs: 0,
+  knownMs: 60_000,
+  ...more,
+});
+
+const among = (...identities: readonly string[]) => allShares.map((n) => identities[n % identities.length] ?? nobody);
+
+const planned = (me: string, owners: readonly string[], replicas: readonly Replica[], clusters: number[] = []) =>
+  planShares({
+    me,
+    table: { leader: 'a', owners },
+    replicas,
+    clustersIn: (share) => clusters[share] ?? 0,
+    hasJustGiven: false,
+  });
+
+/** Each replica in turn, until nothing moves. */
+function settled(before: readonly string[], identities: readonly string[], clusters: number[] = []) {
+  const replicas = identities.map((identity) => replica(identity));
+  let owners = before;
+  for (let round = 0; round < 200; round += 1) {
+    const next = identities.reduce((now, me) => planned(me, now, replicas, clusters).owners, owners);
+    if (next.join() === owners.join()) return owners;
+    owners = next;
+  }
+  throw new Error('shares move for ever');
+}
+
+const clustersOf = (owners: readonly string[], identity: string, clusters: number[]): number =>
+  sharesOf(owners, identity).reduce((sum, share) => sum + (clusters[share] ?? 0), 0);
+
+describe('a decides, and a, b and c have a third each', () => {
+  const cases: readonly (readonly [string, Partial<Replica>, Partial<Replica>, Partial<Replica>, number[]])[] = [
+    ['nothing moves', {}, {}, {}, [80, 80, 80]],
+    ['b keeps its shares for 13 s of silence', {}, { silentMs: 12_999 }, {}, [80, 80, 80]],
+    ['and not longer', {}, { silentMs: 13_000 }, {}, [120, 0, 120]],
+    ['c gets none of them if it is silent, too', {}, { silentMs: 13_000 }, { silentMs: 6_000 }, [160, 0, 80]],
+    ['or if it has just started', {}, { silentMs: 13_000 }, { knownMs: 10_000 }, [160, 0, 80]],
+    ['a takes nothing from b, which ends', {}, { state: 'Ending' }, {}, [80, 80, 80]],
+    ['a ends', { state: 'Ending' }, {}, {}, [0, 120, 120]],
+    ['a ends, and b is unable to work', { state: 'Ending' }, { state: 'Unable' }, {}, [0, 80, 160]],
+    ['all end', { state: 'Ending' }, { state: 'Ending' }, { state: 'Ending' }, [0, 80, 80]],
+    ['a is unable to work', { state: 'Unable' }, {}, {}, [0, 120, 120]],
+    ['all are unable to work', { state: 'Unable' }, { state: 'Unable' }, { state: 'Unable' }, [80, 80, 80]],
+  ];
+  test.each(cases)('%s', (_, a, b, c, expected) => {
+    const { owners } = planned('a', among('a', 'b', 'c'), [replica('a', a), replica('b', b), replica('c', c)]);
+    expect(['a', 'b', 'c'].map((identity) => sharesOf(owners, identity).length)).toEqual(expected);
+  });
+});
+
+test('three namespaces with 100 clusters each get a replica each', () => {
+  const clusters = [100, 100, 100];
+  const owners = settled(among('a'), ['a', 'b', 'c'], clusters);
+  expect(['a', 'b', 'c'].map((identity) => clustersOf(owners, identity, clusters))).toEqual([100, 100, 100]);
+});
+
+test('a second replica gets half of a few clusters, and the other half stays', () => {
+  const clusters = Array.from({ length: 8 }, () => 1);
+  const owners = settled(among('a'), ['a', 'b'], clusters);
+  expect([clustersOf(owners, 'a', clusters), sharesOf(owners, 'a').length]).toEqual([4, 120]);
+});
+
+test.each([
+  [4, [904, 28, 28]],
+  [10, [1_000, 700, 700]],
+])('a replica with %d clusters in each share gives them away in steps, unless it has too many', (each, expected) => {
+  const [clusters, identities] = [allShares.map(() => each), ['a', 'b', 'c']];
+  const { owners } = planned(
+    'a',
+    among('a'),
+    identities.map((identity) => replica(identity)),
+    clusters,
+  );
+  expect(identities.map((identity) => clustersOf(owners, identity, clusters))).toEqual(expected);
+});
+
+test('ten new clusters move nothing', () => {
+  expect(settled(among('a', 'b'), ['a', 'b'], [5, 0, 5])).toEqual(among('a', 'b'));
+});
+
+test.each([2, 3, 7, 10, 20])('10,000 namespaces on %d replicas are even, and one more moves only its part', (n) => {
+  const clusters: number[] = [];
+  for (let i = 0; i < 10_000; i += 1) {
+    const share = shareOf(`tenant-${String(i)}`);
+    clusters[share] = (clusters[share] ?? 0) + 1;
+  }
+  const identities = Array.from({ length: n }, (_, i) => `r${String(i)}`);
+  const before = settled(among('r0'), identities, clusters);
+  const most = Math.max(...identities.map((identity) => clustersOf(before, identity, clusters)));
+  expect(most).toBeLessThan((1.2 * 10_000) / n);
+  const after = settled(before, [...identities, 'new'], clusters);
+  expect(clustersOf(after, 'new', clusters)).toBeGreaterThan((0.7 * 10_000) / (n + 1));
+  expect(allShares.filter((share) => before[share] !== after[share]).length).toBeLessThan((1.2 * 240) / (n + 1));
+});
+
+test('with any clusters and any table, shares come to rest, and each has a replica', () => {
+  const draw = drawing(1);
+  for (let run = 0; run < 100; run += 1) {
+    const identities = ['a', 'b', 'c', 'd', 'e'].slice(0, 1 + Math.floor(draw() * 5));
+    const clusters = allShares.map(() => Math.floor(draw() ** 30 * 300));
+    const before = allShares.map(() => identities[Math.floor(draw() ** 2 * 6)] ?? nobody);
+    expect(settled(before, identities, clusters)).not.toContain(nobody);
+  }
+});
+
+describe('the Lease', () => {
+  const leaseWith = (written: Readonly<Record<string, string | null>>, holderIdentity = 'a') => ({
+    metadata: { annotations: Object.fromEntries(Object.entries(written).map(([name, text]) => [name, text ?? ''])) },
+    spec: { holderIdentity },
+  });
+  const table = { leader: 'a', owners: among('a', 'b', nobody), notes: { 'prod/shop': { down: 1 } } };
+  const sign = { identity: 'a'.repeat(260), count: 7, state: 'Working' } as const;
+
+  test('has the same share for a namespace in each version', () => {
+    expect(['default', 'prod', 'tenant-1'].map(shareOf)).toEqual([44, 144, 150]);
+  });
+
+  test('gives back what was written', () => {
+    const lease = leaseWith({ ...writtenTable(table), ...writtenSign(sign), other: '{}' });
+    expect([tableIn(lease), signsIn(lease)]).toEqual([table, [sign]]);
+  });
+
+  test.each(['old', ''])('has no table while "%s" holds it', (holder) => {
+    expect(tableIn(leaseWith(writtenTable(table), holder))).toBeUndefined();
+  });
+
+  test('can be read after any damage', () => {
+    const draw = drawing(2);
+    const pieces = ['', 'null', '[]', '{}', '"', '7', ',', '"x"'];
+    const damaged = (text: string | null): string =>
+      (text ?? '').replaceAll(/\[[^\]]*]|"\w*"|\d+/g, (part) =>
+        draw() < 0.15 ? (pieces[Math.floor(draw() * 8)] ?? '') : part,
+      );
+    for (let run = 0; run < 500; run += 1) {
+      const written = Object.entries({ ...writtenTable(table), ...writtenSign(sign) });
+      const lease = leaseWith(Object.fromEntries(written.map(([name, text]) => [name, damaged(text)])));
+      expect(tableIn(lease)?.owners ?? allShares).toHaveLength(240);
+      expect(signsIn(lease).every(({ identity }) => identity === sign.identity)).toBe(true);
+    }
+  });
+});
