@@ -1,9 +1,9 @@
-// Reads an object that possibly does not exist, and writes what is possibly not allowed.
+// Helpers that tolerate expected API errors: an object that does not exist, or a request that is not allowed.
 import { isRefusal, KubeError } from '../errors.ts';
 import type { Kube } from './kube.ts';
 import { namespaces } from './objects.ts';
 
-/** Undefined if the object does not exist. Throws every other error. */
+/** Awaits a read, and returns undefined on NotFound. Throws every other error. */
 export async function orAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
@@ -13,7 +13,7 @@ export async function orAbsent<T>(answer: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** Undefined also if the operator is not allowed to read the object, or if its CRD is not installed. */
+/** Awaits a read, and returns undefined on NotFound (also: the CRD is not installed) or Forbidden. */
 export async function orUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
@@ -23,13 +23,13 @@ export async function orUnknown<T>(answer: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** False also if the operator is not allowed to read the namespace. */
+/** Whether the namespace is being deleted. False also if the operator is not allowed to read it. */
 export async function isNamespaceEnding(kube: Kube, name: string): Promise<boolean> {
   const found = await orUnknown(kube.get(namespaces, { name }));
   return found?.metadata?.deletionTimestamp !== undefined;
 }
 
-/** For a write that the work can do without: a quota, a policy or an older role can refuse it. */
+/** Awaits an optional write, and ignores a refusal: a quota, a policy or an older role can refuse it. */
 export async function unlessRefused(write: Promise<unknown>): Promise<void> {
   try {
     await write;

@@ -1,14 +1,15 @@
-// Access by a kubeconfig. client-node handles certificates, tokens, exec plugins, OIDC and proxies.
+// API server access from a kubeconfig. client-node handles certificates, tokens, exec plugins, OIDC and proxies.
 // Its own requests open a connection each, so ours replace them. Loading all of client-node takes a third of a second.
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { Access } from './access.ts';
 
-/** Without a file, client-node invents one of these contexts. No request to their servers can succeed. */
+/** The contexts, with their servers, that client-node makes up when there is no kubeconfig. No request to them can succeed. */
 const invented: Readonly<Record<string, string>> = {
   'loaded-context': 'http://localhost:8080',
   inClusterContext: 'https://undefined:undefined',
 };
 
+/** Loads the server address and credentials of the current context. Throws if there is no usable one. */
 export function kubeConfigAccess(path: string | undefined): Access {
   const config = new KubeConfig();
   if (path === undefined) config.loadFromDefault();

@@ -4,9 +4,10 @@ import { readFile } from 'node:fs/promises';
 import type { OutgoingHttpHeaders } from 'node:http';
 import type { RequestOptions } from 'node:https';
 
-/** A request before it is sent. */
+/** The options of an HTTP request before it is sent. */
 export type Request = Omit<RequestOptions, 'headers'> & { headers: OutgoingHttpHeaders };
 
+/** The address of the API server, and how to authenticate to it. */
 export interface Access {
   /** URL of the API server. */
   readonly server: string;
@@ -16,7 +17,10 @@ export interface Access {
   readonly isProxied: boolean;
 }
 
-/** `kubeConfig` is the path of a file. Default: KUBECONFIG, the ServiceAccount of the Pod, or the home folder. Throws if there is none. */
+/**
+ * Loads the API server's address and credentials from the file `kubeConfig`. Default: KUBECONFIG, the Pod's ServiceAccount, or the home folder. Throws if there
+ * is none.
+ */
 export async function loadAccess(
   kubeConfig: string | undefined,
   environment: Readonly<Record<string, string | undefined>> = process.env,
@@ -30,7 +34,7 @@ export async function loadAccess(
 
 const serviceAccountFolder = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** The kubelet renews the token in time, and writes it to the same file. */
+/** How often the ServiceAccount token is read again. The kubelet renews it in time, and writes it to the same file. */
 const rereadMs = 60_000;
 
 function podAccess(host: string, port: string, folder: string): Access {

@@ -2,31 +2,32 @@
 import { sizeOf } from '../values/size-of.ts';
 import { namespaceIn } from './sharding/share-table.ts';
 
-/** Keys begin with `namespace/`. */
+/** A cache whose keys begin with `namespace/`. */
 export interface Cache<V> {
   get(key: string): V | undefined;
-  /** Can drop the value, and then also drops the one before. */
+  /** Stores the value if it fits. Otherwise drops it, and also the previous value of the key. */
   set(key: string, value: V): unknown;
   delete(key: string): unknown;
 }
 
-/** The bytes of each key of one cache. */
+/** Tracks the bytes of each key of one cache against the budget. */
 export interface Account {
-  /** Replaces what the key had. False: the namespace has no room, and the key has nothing now. */
+  /** Reserves bytes for the key, replacing its earlier reservation. False: the namespace has no room, and the key has nothing now. */
   reserve(key: string, bytes: number): boolean;
   release(key: string): void;
 }
 
+/** A byte limit per namespace, shared by several caches. */
 export class CacheBudget {
   readonly #maxBytes: number;
-  /** By namespace. */
+  /** Bytes in use, by namespace. */
   readonly #used = new Map<string, number>();
 
   constructor(maxBytes = Infinity) {
     this.#maxBytes = maxBytes;
   }
 
-  /** For a cache that stores its values itself. */
+  /** Creates only the accounting, for a cache that stores its values itself. */
   account(): Account {
     const sizes = new Map<string, number>();
     const release = (key: string): void => {
@@ -43,7 +44,7 @@ export class CacheBudget {
     return { reserve, release };
   }
 
-  /** For JSON values. */
+  /** Creates a cache of JSON values that counts against this budget. */
   cache<V>(): Cache<V> {
     const [values, account] = [new Map<string, V>(), this.account()];
     return {

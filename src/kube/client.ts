@@ -16,6 +16,7 @@ import { WatchedSizes } from './watched-sizes.ts';
 
 export type Verb = keyof Kube;
 
+/** Removes the fields of an object that the operator does not need. */
 type Trim = <T extends KubeObject>(object: T) => T;
 
 export interface KubeOptions extends ConnectionOptions {
@@ -25,9 +26,9 @@ export interface KubeOptions extends ConnectionOptions {
   readonly watchQuietMs?: number;
   /** What is kept of each object that the API server sends. Default: all. */
   readonly trim?: Trim;
-  /** For lists. Default: none. */
+  /** Memory limits for lists. Default: none. */
   readonly memory?: MemoryLimits;
-  /** The watches of the client keep it up to date. */
+  /** The sizes of watched objects. The client's watches keep it up to date. */
   readonly sizes?: WatchedSizes;
   /** Called after every request, and after the head of a watch. `code` is OK or a KubeCode. */
   readonly observeCall?: (verb: Verb, kind: string, seconds: number, code: string) => void;
@@ -36,15 +37,16 @@ export interface KubeOptions extends ConnectionOptions {
 export interface Limits {
   /** The deadline of each call except watches. Default: 10 s. */
   readonly deadlineMs?: number;
-  /** On performance.now(): no write in this namespace is in progress after this moment. */
+  /** On performance.now(): the time by which all writes in this namespace must have ended. */
   readonly mayWriteUntil?: (namespace: string) => number;
 }
 
+/** The `Kube` that talks to a real API server, with control over its connections and limits. */
 export interface KubeClient extends Kube {
   readonly pressure: Pressure;
   /** The same server and connections, with tighter limits. */
   within(limits: Limits): Kube;
-  /** The next list of each kind is consistent, so it has the last writes of another replica. */
+  /** Makes the next list of each kind consistent, so it has the last writes of another replica. */
   catchUp(): void;
   /** Closes the connections. Running calls fail. */
   close(): void;
@@ -52,11 +54,11 @@ export interface KubeClient extends Kube {
 
 const deadlineMs = 10_000;
 
-/** Large enough for almost all lists, small enough for a fast answer. */
+/** Items per page of a list: large enough for almost all lists, small enough for a fast answer. */
 const pageSize = 500;
 const mostLogBytes = 16_384;
 
-/** Rejects if the kubeconfig cannot be read. Connects at the first call. */
+/** Creates the API client. Rejects if the kubeconfig cannot be read. Connects at the first call. */
 export async function createKube(options: KubeOptions): Promise<KubeClient> {
   const connection = await Connection.open(options);
   const versions = new KnownVersions();
@@ -107,7 +109,7 @@ class Client implements Kube {
 
   async get<T extends KubeObject>(kind: Kind<T>, at: Name): Promise<T> {
     const object = await this.#object('get', kind, at, { method: 'GET', path: objectPath(kind, at) });
-    // Many passes share one renewal of a Lease, so it must not wait for one of them.
+    // Many reconciles share one renewal of a Lease, so it must not wait for the memory budget of one of them.
     if (kind.kind !== leases.kind) await passMemory()?.add(sizeOf(object));
     return object;
   }
@@ -122,7 +124,7 @@ class Client implements Kube {
     return list;
   }
 
-  /** The cache has no pages. Undefined if the cache is too old. */
+  /** Lists from the API server's watch cache, which has no pagination. Undefined if the cache is too old. */
   async #listCached<T extends KubeObject>(
     kind: Kind<T>,
     options: ListOptions<T>,
@@ -216,7 +218,7 @@ class Client implements Kube {
     }
   }
 
-  /** After a failure, the object has possibly changed. */
+  /** Sends a write and records its resourceVersion. After a failure the object has possibly changed, so the next list is consistent. */
   async #write<T extends KubeObject>(verb: Verb, kind: Kind<T>, at: Name, call: Request): Promise<T> {
     try {
       const written = await this.#object(verb, kind, at, call);
@@ -228,7 +230,7 @@ class Client implements Kube {
     }
   }
 
-  /** The answer has no resourceVersion. */
+  /** Sends a deletion or eviction. The answer has no resourceVersion, so the next list is consistent. */
   async #remove(verb: Verb, kind: Kind<KubeObject>, at: Name, call: Request): Promise<void> {
     await this.#send(verb, kind, at, { ...call, read: asText }).finally(() => this.#versions.forget(kind));
   }
@@ -260,7 +262,7 @@ class Client implements Kube {
       return await run(size);
     } catch (error) {
       code = error instanceof KubeError ? error.code : 'Unavailable';
-      // A server that cannot fill its cache of one kind refuses each watch of it, and has no other trouble.
+      // A server that cannot fill its cache of one kind throttles each watch of it, without being overloaded.
       if (error instanceof Throttled && verb !== 'watch') this.#pressure.noteRefusal(error.retryAfterMs);
       throw error;
     } finally {

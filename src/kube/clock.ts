@@ -7,7 +7,7 @@ export interface Clock {
   after(ms: number, call: () => void): () => void;
 }
 
-/** Above this, a timer of Node fires after 1 ms. */
+/** The longest delay of a Node timer. Above this, it fires after 1 ms. */
 const longestTimer = 2 ** 31 - 1;
 
 export const monotonicClock: Clock = {
@@ -18,7 +18,7 @@ export const monotonicClock: Clock = {
   },
 };
 
-/** Waits, or returns at once if the signal fires. */
+/** Sleeps for `ms`, or until the signal fires. */
 export function pause(clock: Clock, ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) return resolve();

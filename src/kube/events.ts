@@ -7,6 +7,7 @@ import type { Clock } from './clock.ts';
 import type { Kube } from './kube.ts';
 import { events, type KubeEvent, type KubeObject } from './objects.ts';
 
+/** What a Kubernetes Event says. */
 export interface Told {
   readonly type: 'Normal' | 'Warning';
   /** CamelCase, for programs. */
@@ -40,14 +41,14 @@ const foldMs = 60_000;
 /** After this time, a repeat becomes a new Event. */
 const forgetMs = 600_000;
 
-/** New Events of one type about one object: this many at once, then one in each interval. */
+/** Token bucket for new Events of one type about one object: this many at once, then one per `refillMs`. */
 const burst = 25;
 const refillMs = 60_000;
 
-/** With more than this in the queue, the API server is slow or away. Later Events wait for their next repeat. Warnings have room of their own. */
+/** Queue limit: beyond it, the API server is slow or away, and later Events wait for their next repeat. Warnings have room of their own. */
 const maxWaiting = { Normal: 200, Warning: 400 };
 
-/** A namespace with fewer Events in the queue has more room. So one namespace cannot displace the Events of all others. */
+/** A namespace with fewer queued Events than this can exceed the queue limit. So one namespace cannot displace the Events of all others. */
 const fewWaiting = 20;
 
 /** The longest name that the API server accepts. */
@@ -85,7 +86,7 @@ class Recorder {
   #sending: Promise<void> = Promise.resolve();
   /** The namespace of each Event in the queue, the oldest first. */
   readonly #waiting: string[] = [];
-  /** The API server has too many requests: until then, it gets only Warnings. */
+  /** After the API server has throttled a write, it gets only Warnings until this time. */
   #quietUntil = -Infinity;
   #forgottenAt = -Infinity;
   /** The time in the last name, in nanoseconds. */
@@ -131,7 +132,7 @@ class Recorder {
     });
   }
 
-  /** One write after another, so that Events keep their order. */
+  /** Queues a write of the Event. Writes run one after another, so that Events keep their order. */
   #send(series: Series): void {
     const { clock } = this.#options;
     const type = series.event.type === 'Warning' ? 'Warning' : 'Normal';
@@ -178,7 +179,7 @@ class Recorder {
     return left >= 1;
   }
 
-  /** Limits the memory: after a long silence, the next Event is new. */
+  /** Drops series and token buckets that were long unused, to limit the memory. The next such Event is new. */
   #forget(): void {
     const now = this.#options.clock.now();
     // A thousand clusters have ten thousand series.
@@ -192,7 +193,7 @@ class Recorder {
     }
   }
 
-  /** The naming of all Kubernetes components. `kubectl describe` sorts Events by name, and so by time. */
+  /** A unique Event name, as all Kubernetes components make it: object name and time. `kubectl describe` sorts Events by name, and so by time. */
   #newName(about: string): string {
     const time = BigInt(this.#now().getTime()) * 1_000_000n;
     this.#namedAt = time > this.#namedAt ? time : this.#namedAt + 1n;
@@ -230,7 +231,7 @@ function eventOf(about: KubeObject, told: Told, { time, instance }: { time: stri
   };
 }
 
-/** The server counts bytes, and the cut must not split a character. */
+/** Truncates the text to `maxBytes` of UTF-8, with an ellipsis. The server counts bytes, and the cut must not split a character. */
 export function shortened(text: string, maxBytes: number): string {
   if (Buffer.byteLength(text) <= maxBytes) return text;
   let kept = '';

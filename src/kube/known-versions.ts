@@ -13,7 +13,7 @@ interface Entry {
   isAvoided: boolean;
 }
 
-/** So changes of others are missed for at most this time, also if a cache is far behind. */
+/** How long cached lists are allowed after a consistent one. So changes of others are missed for at most this time, also if a cache lags far. */
 const provenMs = 10_000;
 
 export class KnownVersions {
@@ -24,14 +24,14 @@ export class KnownVersions {
     this.#clock = clock;
   }
 
-  /** Undefined: the next list must be consistent. */
+  /** The resourceVersion for a cached list. Undefined: the next list must be consistent. */
   newest(kind: Resource): string | undefined {
     const { newest, provenAt = -Infinity, isAvoided } = this.#entry(kind);
     const isProven = this.#clock.now() - provenAt < provenMs;
     return isProven && !isAvoided && Number.isSafeInteger(newest) ? String(newest) : undefined;
   }
 
-  /** Call this before a consistent list, and the result with its resourceVersion. */
+  /** Call this before a consistent list. Afterwards, call the returned function with the list's resourceVersion. */
   listing(kind: Resource): (resourceVersion: string) => void {
     const entry = this.#entry(kind);
     const { deletions } = entry;
@@ -43,26 +43,26 @@ export class KnownVersions {
     };
   }
 
-  /** From the answer to a read or a write, or from a watch. */
+  /** Records a resourceVersion from the answer to a read or a write, or from a watch. */
   heard(kind: Resource, resourceVersion = '0'): void {
     const entry = this.#entry(kind);
     entry.newest = Math.max(entry.newest, Number(resourceVersion));
   }
 
-  /** After a deletion, because its answer has no resourceVersion. */
+  /** Makes the next list of this kind consistent. Needed after a deletion, because its answer has no resourceVersion. */
   forget(kind: Resource): void {
     const entry = this.#entry(kind);
     entry.provenAt = undefined;
     entry.deletions += 1;
   }
 
-  /** Another process has written until a moment ago. */
+  /** Makes the next list of every kind consistent: another process has been writing until just now. */
   forgetAll(): void {
     for (const entry of this.#entries.values())
       Object.assign(entry, { provenAt: undefined, deletions: entry.deletions + 1 });
   }
 
-  /** The cache never reaches the newest version: Kubernetes is older than 1.31, or was restored from a backup. */
+  /** Stops cached lists of a kind whose cache never reaches the newest version: Kubernetes is older than 1.31, or was restored from a backup. */
   avoid(kind: Resource): void {
     this.#entry(kind).isAvoided = true;
   }

@@ -1,12 +1,14 @@
 // The interface to Kubernetes: nine verbs on raw JSON objects. client.ts implements it, and tests pass a fake.
 import type { Kind, KubeObject, ObjectMeta } from './objects.ts';
 
+/** Identifies an object of a known kind. */
 export interface Name {
   /** Absent for kinds without namespace. */
   readonly namespace?: string;
   readonly name: string;
 }
 
+/** Selects objects by namespace and labels. */
 export interface Scope {
   /** Default: all namespaces. */
   readonly namespace?: string;
@@ -49,7 +51,7 @@ export interface WatchOptions extends Scope {
   readonly signal: AbortSignal;
 }
 
-/** Parts of an object. A null removes the field. */
+/** A JSON merge patch. A null removes the field. */
 export interface Patch {
   /** No part of the object. The server checks the patch, also with its policies, and stores nothing. */
   readonly dryRun?: true | undefined;
@@ -60,7 +62,7 @@ export interface Patch {
 }
 
 export interface Deletion extends Pick<Patch, 'dryRun'> {
-  /** For a Pod. */
+  /** The grace period, for a Pod. */
   readonly graceSeconds?: number | undefined;
 }
 
@@ -73,7 +75,7 @@ interface PatchedMeta extends Omit<ObjectMeta, 'labels' | 'annotations'> {
 export type Subresource = 'status' | 'resize';
 
 /**
- * Each call has a deadline and fails with a KubeError. All writes use the field manager `etcd-operator`.
+ * The Kubernetes API. Each call has a deadline and fails with a KubeError. All writes use the field manager `etcd-operator`.
  * A call with a UID or resourceVersion fails with Conflict if the object has another one.
  */
 export interface Kube {
@@ -98,6 +100,6 @@ export interface Kube {
   evict(at: Name, uid: string, graceSeconds?: number): Promise<void>;
   /** The log of a container, or its last lines, at most 16 KiB. Empty if the container has not started. */
   log(at: Name, container: string, lastLines?: number): Promise<string>;
-  /** Ends normally with the server, after a long silence, or with the signal. Fails with Expired if the resourceVersion is too old. */
+  /** Streams changes. Ends normally with the server, after a long silence, or with the signal. Fails with Expired if the resourceVersion is too old. */
   watch<T extends KubeObject>(kind: Kind<T>, options: WatchOptions): AsyncIterable<WatchEvent<T>>;
 }

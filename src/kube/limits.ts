@@ -2,6 +2,7 @@
 // They are listed in docs/limits.md.
 import { MiB } from '../values/size-of.ts';
 
+/** What one namespace can use of a replica's memory. */
 export interface Limits {
   /** EtcdClusters in one namespace. Only new ones are refused. */
   readonly clusters: number;
@@ -11,7 +12,7 @@ export interface Limits {
   readonly listKeptBytes: number;
   /** The same for the kinds of the core API, which keep their annotations. */
   readonly coreListKeptBytes: number;
-  /** What the running passes of a namespace have read. Above this, large passes run one at a time. */
+  /** What the running reconciles of a namespace have read. Above this, large reconciles run one at a time. */
   readonly passBytes: number;
   /** The caches of a namespace. What does not fit is read again. */
   readonly cacheBytes: number;
@@ -31,5 +32,5 @@ export const limitsWithin = (memoryBytes: number): Limits => ({
 
 export const unlimited = limitsWithin(Infinity);
 
-/** For the objects of one kind with the label of one cluster. Nine Pods with the largest CAs take 2.5 MiB. */
+/** Limit for a list of the objects of one kind with the label of one cluster. Nine Pods with the largest CAs take 2.5 MiB. */
 export const clusterListBytes = 4 * MiB;

@@ -1,4 +1,4 @@
-// Reads the answers to lists within the limits. It remembers large lists: each attempt also costs the API server the whole list.
+// Reads list responses within the memory limits. It remembers large lists: each attempt also costs the API server the whole list.
 import { KubeError } from '../errors.ts';
 import { inMiB, MiB, sizeOf } from '../values/size-of.ts';
 import type { Clock } from './clock.ts';
@@ -15,7 +15,7 @@ export interface ListMeta {
   readonly continue?: string;
 }
 
-/** One list, which can have several pages. */
+/** A list being read: the items so far, and the reader for each of its pages. */
 export interface Listing<T> {
   readonly items: readonly T[];
   readonly page: (chunks: AsyncIterable<Uint8Array>) => Promise<ListMeta>;
@@ -24,9 +24,10 @@ export interface Listing<T> {
 /** An answer of this size is slow also on a fast API server. */
 export const largeBytes = MiB;
 
-/** So long, a list that was too large is refused without a request. */
+/** How long a large list is remembered. During this time, a list that was too large is refused without a request. */
 const rememberedMs = 30_000;
 
+/** The remembered size of a large list, and its error if it was too large. */
 interface LargeList {
   readonly until: number;
   readonly bytes: number;
@@ -47,14 +48,14 @@ export class ListReader {
     this.#sizes = sizes;
   }
 
-  /** For a watch that has just opened. The result takes the size of each object that it reports. */
+  /** Call this when a watch has opened. Returns the callback that records the size of each object it reports. */
   watching(kind: Kind<KubeObject>, options: WatchOptions): (object: KubeObject, bytes: number) => void {
     if (selectorOf(options) !== undefined) return () => undefined;
     if (options.resourceVersion === undefined) this.#sizes.clear(kind, options);
     return ({ metadata = {} }, bytes) => this.#sizes.note(kind, metadata, bytes);
   }
 
-  /** Resolves when the request can be sent. Both this and `page` throw a KubeError with the code TooLarge. */
+  /** Starts a list, and resolves when the request can be sent. Both this and `page` throw a KubeError with the code TooLarge. */
   async begin<T extends KubeObject>(kind: Kind<T>, options: ListOptions<T>): Promise<Listing<T>> {
     const { where = () => true, brief = (item) => item, maxBytes = this.#keptBytes(kind) } = options;
     const key = collectionPath(kind, options, { ...selectorsOf(options), maxBytes });
@@ -87,21 +88,21 @@ export class ListReader {
     return apiVersion === 'v1' ? this.#limits.coreListKeptBytes : this.#limits.listKeptBytes;
   }
 
-  /** 0 if no watch shows the size of this list. Throws if it is too large. */
+  /** The size of this list as a watch knows it, or 0 if no watch does. Throws if it is too large. */
   #watchedBytes<T>(kind: Kind<KubeObject>, options: ListOptions<T>): number {
     const bytes = selectorOf(options) === undefined ? this.#sizes.bytesIn(kind, options.namespace ?? '') : 0;
     if (bytes > this.#limits.listReceivedBytes) throw tooLarge(kind, options, this.#limits.listReceivedBytes);
     return bytes;
   }
 
-  /** The list can be refused during the wait. */
+  /** Waits for the memory budget if the list is known to be large. Throws if the list was refused, also during the wait. */
   async #waitIfLarge(key: string, watchedBytes: number): Promise<void> {
     const bytes = this.#recall(key)?.bytes ?? watchedBytes;
     if (bytes > largeBytes) await passMemory()?.expect(bytes);
     this.#recall(key);
   }
 
-  /** Throws a remembered refusal. */
+  /** What is remembered of a large list. Throws a remembered refusal. */
   #recall(key: string): LargeList | undefined {
     const now = this.#clock.now();
     for (const [each, { until }] of this.#large) if (until <= now) this.#large.delete(each);
@@ -110,7 +111,7 @@ export class ListReader {
     return large;
   }
 
-  /** Lists that run at the same time must not hide the size or the refusal of the one that got furthest. */
+  /** Remembers the largest size seen: concurrent lists must not hide the size or the refusal of the one that got furthest. */
   #remember(key: string, next: Omit<LargeList, 'until'>): void {
     const known = this.#large.get(key);
     if (known === undefined || known.bytes <= next.bytes)

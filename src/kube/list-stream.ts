@@ -6,6 +6,7 @@ const [backslash, openArray, closeArray, openObject, closeObject] = Buffer.from(
 /** The nesting inside the only array of a list object, which is `items`. */
 const itemsDepth = 2;
 
+/** A streaming JSON scanner that yields the items of a Kubernetes list one by one. */
 export class ListSplitter {
   #depth = 0;
   #inString = false;

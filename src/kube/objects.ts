@@ -35,7 +35,7 @@ export type Pod = Raw<V1Pod>;
 export type Claim = Raw<V1PersistentVolumeClaim>;
 export type Volume = Raw<V1PersistentVolume>;
 export type ConfigMap = Raw<V1ConfigMap>;
-/** The values are base64. */
+/** A Secret. Its values are base64. */
 export type Secret = Raw<V1Secret>;
 export type Service = Raw<V1Service>;
 export type ServiceAccount = Raw<V1ServiceAccount>;
@@ -50,7 +50,7 @@ export type AdmissionPolicy = Raw<V1ValidatingAdmissionPolicy>;
 export type AdmissionPolicyBinding = Raw<V1ValidatingAdmissionPolicyBinding>;
 export type Definition = KubeObject & { readonly spec?: { readonly versions: readonly Version[] } | undefined };
 
-/** The address of a kind. `T` is only for the compiler. */
+/** A Kubernetes kind, with what its URL needs. `T` is only for the compiler. */
 export interface Kind<T extends KubeObject> {
   readonly apiVersion: string;
   readonly kind: string;

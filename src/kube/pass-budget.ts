@@ -1,21 +1,22 @@
-// Bounds what the running passes of one namespace hold in memory. A pass counts each answer until it ends. While the namespace is above its
-// budget, only one of its large passes reads on, and the others wait for it. Small passes never wait, so repairs go on.
+// Bounds what the running reconciles of one namespace hold in memory. A reconcile counts each answer until it ends. While the namespace is above its budget,
+// only one of its large reconciles reads on, and the others wait for it. Small ones never wait, so repairs go on.
 import { KubeError } from '../errors.ts';
 import type { Clock } from './clock.ts';
 
+/** The memory accounting of one running reconcile. */
 export interface PassMemory {
-  /** Counts bytes that the pass has read. Resolves when it can read on. Throws a KubeError after a long wait. */
+  /** Counts bytes that the reconcile has read. Resolves when it can read on. Throws a KubeError after a long wait. */
   add(bytes: number): Promise<void>;
   /** The same wait, before a read that is expected to have this size. */
   expect(bytes: number): Promise<void>;
-  /** The pass has ended. */
+  /** Frees all counted bytes: the reconcile has ended. */
   release(): void;
 }
 
-/** A pass over a cluster of three members reads about a third of this. */
+/** Up to this size, a reconcile never waits. One for a cluster of three members reads about a third of this. */
 const smallBytes = 256 * 1024;
 
-/** Below the deadline of a request, during which a pass can wait. */
+/** The longest wait for memory. Below the deadline of a request, during which a reconcile can wait. */
 const maxWaitMs = 8_000;
 
 interface Pass {
@@ -25,7 +26,7 @@ interface Pass {
 
 interface Namespace {
   readonly passes: Set<Pass>;
-  /** The one pass that reads beyond the budget. */
+  /** The one reconcile that reads beyond the budget. */
   exempt: Pass | undefined;
   /** Wakes each waiting read, the oldest first. */
   readonly waiting: Set<() => void>;
@@ -77,7 +78,7 @@ export class PassBudget {
     }
   }
 
-  /** Makes the pass exempt if it needs that, and no other one is. */
+  /** Whether the reconcile can read on. Makes it exempt from the budget if it needs that, and no other one is. */
   #allows(namespace: Namespace, pass: Pass, expected: number): boolean {
     if (pass.isOver || pass === namespace.exempt || pass.bytes + expected <= smallBytes) return true;
     let used = expected;

@@ -18,11 +18,12 @@ export interface ConnectionOptions {
   readonly userAgent: string;
 }
 
+/** One HTTP request to the API server. */
 export interface Call {
   /** The start of each error message: verb, kind, namespace/name. */
   readonly what: string;
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';
-  /** With the query. */
+  /** The URL path, with the query. */
   readonly path: string;
   readonly body?: unknown;
   readonly contentType?: string;
@@ -31,14 +32,15 @@ export interface Call {
   readonly signal?: AbortSignal;
 }
 
-/** The API server closes free connections after 90 s. We close them earlier, so that a write hardly ever meets a closing one. */
+/** Idle timeout of pooled connections. The API server closes them after 90 s. We are earlier, so that a write hardly ever meets a closing one. */
 const freeConnectionMs = 45_000;
 
-/** For a question about the server itself, after a refusal. */
+/** Timeout of the probes that follow a Forbidden, to see whether the server is starting. */
 const askMs = 3_000;
 
 const leasePaths = '/apis/coordination.k8s.io/';
 
+/** The keep-alive connection pools to one API server. */
 export class Connection {
   readonly #access: Access;
   readonly #url: URL;
@@ -64,7 +66,7 @@ export class Connection {
     return new Connection(await loadAccess(kubeConfig), userAgent);
   }
 
-  /** The body of a successful answer. All others are KubeErrors. */
+  /** Sends the request and reads the body of a successful answer. All others are thrown as KubeErrors. */
   async send<R>(call: Call, read: Reader<R>): Promise<R> {
     using limit = new Limit(call);
     const answer = await this.#open(call, limit.signal);
@@ -74,7 +76,7 @@ export class Connection {
     return body;
   }
 
-  /** A successful answer with an open body. The caller must read it to the end, or destroy it. */
+  /** Sends the request and returns a successful answer with an open body. The caller must read it to the end, or destroy it. */
   async stream(call: Call): Promise<IncomingMessage> {
     using limit = new Limit(call);
     const answer = await this.#open(call, limit.signal);
@@ -90,7 +92,7 @@ export class Connection {
     return error.code === 'Forbidden' ? this.#starting.judge(error) : error;
   }
 
-  /** Without an answer, the status is 0. */
+  /** GETs a path of the server itself. Without an answer, the status is 0. */
   async #ask(path: string): Promise<Answer> {
     const call: Call = { what: `get ${path}`, method: 'GET', path, deadlineMs: askMs };
     using limit = new Limit(call);
@@ -205,7 +207,7 @@ function isGood({ statusCode = 0 }: IncomingMessage): boolean {
   return statusCode >= 200 && statusCode < 300;
 }
 
-/** Kubernetes reads an apply as YAML. YAML refuses these characters or takes them for line breaks, unless they are escaped. */
+/** JSON for a request body. Kubernetes reads an apply as YAML, which refuses these characters or takes them for line breaks, unless they are escaped. */
 const jsonOf = (body: unknown): string =>
   JSON.stringify(body).replaceAll(
     /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g,

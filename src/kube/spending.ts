@@ -1,4 +1,5 @@
-// What one pass asks of Kubernetes and etcd. The clients count for the pass that they run in, so no read and no step needs to know of it.
+// Counts the requests of one reconcile to Kubernetes and etcd. The clients count for the reconcile that they run in, so no read and no step needs to know of
+// it.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { monotonicClock } from './clock.ts';
 import type { PassMemory } from './pass-budget.ts';
@@ -8,9 +9,9 @@ export interface Spending {
   /** Requests that wait for the API server now. */
   openRequests: number;
   etcdCalls: number;
-  /** When the pass began, or its last request or call ended, with any result. By the monotonic clock. */
+  /** When the reconcile began, or its last request or call ended, with any result. By the monotonic clock. */
   progressAt: number;
-  /** Absent: the pass can hold any amount. */
+  /** Absent: the reconcile can hold any amount. */
   memory?: PassMemory | undefined;
 }
 
@@ -25,10 +26,10 @@ export const nothingSpent = (): Spending => ({
 
 export const countedIn = <T>(spending: Spending, pass: () => T): T => running.run(spending, pass);
 
-/** Of the pass that the caller runs in. */
+/** The memory accounting of the reconcile that the caller runs in. */
 export const passMemory = (): PassMemory | undefined => running.getStore()?.memory;
 
-/** `isForKubelet`: the API server only passes the request on, and one node makes it slow. */
+/** Sends a request, and counts it for the current reconcile. `isForKubelet`: the API server only passes it on, and one node makes it slow. */
 export async function asKubeRequest<T>(send: () => Promise<T>, isForKubelet: boolean): Promise<T> {
   const spending = running.getStore() ?? nothingSpent();
   spending.kubeRequests += 1;
@@ -42,7 +43,7 @@ export async function asKubeRequest<T>(send: () => Promise<T>, isForKubelet: boo
   }
 }
 
-/** Counts a call that has ended. */
+/** Counts an etcd call that has ended for the current reconcile. */
 export function countEtcdCall(): void {
   const spending = running.getStore();
   if (spending === undefined) return;

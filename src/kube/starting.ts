@@ -8,9 +8,10 @@ export interface Answer {
   readonly text: string;
 }
 
-/** After this time, a refusal counts. A server can stay unready for other causes, and still serve. */
+/** After a startup of this length, Forbidden is taken as real. A server can stay unready for other causes, and still serve. */
 const longestStartMs = 300_000;
 
+/** Detects that a Forbidden comes from an API server that is still starting. */
 export class StartingServer {
   readonly #get: (path: string) => Promise<Answer>;
   readonly #clock: Pick<Clock, 'now'>;
@@ -23,9 +24,9 @@ export class StartingServer {
     this.#clock = clock;
   }
 
-  /** The refusal itself, or an error that ends by itself. */
+  /** Returns the Forbidden error itself, or a transient Unavailable if the server is starting. */
   async judge(refused: KubeError): Promise<KubeError> {
-    // The reads of a pass are refused together, and one question is enough for all.
+    // The reads of a reconcile are refused together, and one probe is enough for all.
     this.#asking ??= this.#isStarting().finally(() => (this.#asking = undefined));
     if (!(await this.#asking)) return refused;
     return new KubeError('Unavailable', `${refused.message} (the API server is starting)`);
@@ -41,7 +42,7 @@ export class StartingServer {
   }
 }
 
-/** Kubernetes allows both paths to each user, by roles. /readyz lists the checks that fail. */
+/** Whether the answers of /api and /readyz show a starting server. Kubernetes allows both to each user, by roles. /readyz lists the checks that fail. */
 const looksStarting = (api: Answer, ready: Answer): boolean =>
   /\[-\](informer-sync|poststarthook)/.test(ready.text) ||
   [api, ready].every(({ status, text }) => status === 403 && text.includes('cannot get path'));

@@ -16,7 +16,7 @@ interface Cause {
   readonly message?: string;
 }
 
-/** `what` is verb, kind and name. `body` is the raw answer: a proxy possibly wrote it. */
+/** Converts an error response. `what` is verb, kind and name. `body` is the raw answer: a proxy possibly wrote it. */
 export function refusal(what: string, httpStatus: number, body: string): KubeError {
   const status = parseStatus(body);
   const message = status.message ?? body.trim().slice(0, 300);
@@ -24,13 +24,13 @@ export function refusal(what: string, httpStatus: number, body: string): KubeErr
   return new KubeError(codeOf(httpStatus, status), `${what}: ${words.join(' ')}`);
 }
 
-/** The object of an ERROR event in a watch: a Status, but with HTTP 200. */
+/** Converts the object of an ERROR event in a watch: a Status, but with HTTP 200. */
 export function watchRefusal(what: string, object: unknown): KubeError {
   const body = JSON.stringify(object);
   return refusal(what, parseStatus(body).code ?? 500, body);
 }
 
-/** There was no complete answer. The reason of a fired signal explains more than the error that followed. */
+/** The error for a request without a complete answer. The reason of a fired signal explains more than the error that followed. */
 export function unavailable(what: string, where: string, error: unknown, signal: AbortSignal): KubeError {
   if (error instanceof KubeError) return error;
   const reason: unknown = signal.aborted ? signal.reason : error;
@@ -38,13 +38,13 @@ export function unavailable(what: string, where: string, error: unknown, signal:
   return new KubeError('Unavailable', `${what}: ${where}: ${wordsOf(reason)}`, { cause: reason });
 }
 
-/** After tries at several addresses, only the inner errors have a text. */
+/** The message of an error. After tries at several addresses, only the inner errors have one. */
 function wordsOf(error: unknown): string {
   if (error instanceof AggregateError && error.message === '') return error.errors.map(wordsOf).join('; ');
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Only the details name the disruption budget and its counts. */
+/** The causes that are about a disruption budget. Only these name the budget and its counts. */
 const budgetCauses = ({ details }: Status): readonly Cause[] =>
   (details?.causes ?? []).filter(({ reason }) => reason === 'DisruptionBudget');
 

@@ -1,4 +1,4 @@
-// An object as the operator remembers it. Pure.
+// Strips objects before the operator keeps them in memory. Pure.
 import type { KubeObject } from './objects.ts';
 
 /** Without `managedFields`: they are up to half of the bytes, and the operator keeps these objects in memory. */

@@ -17,7 +17,7 @@ interface StreamOptions {
   readonly onSize: (object: KubeObject, bytes: number) => void;
 }
 
-/** Ends with the server, with the signal, or when the caller stops reading. */
+/** Parses a watch response into events. Ends with the server, with the signal, or when the caller stops reading. */
 export async function* eventsOf<T extends KubeObject>(
   what: string,
   answer: IncomingMessage,

@@ -11,11 +11,12 @@ interface Sizes {
   readonly byName: Map<string, number>;
 }
 
+/** The bytes that the objects of each kind take in each namespace, as watches report them. */
 export class WatchedSizes {
   /** By kind and namespace. */
   readonly #kinds = new Map<string, Map<string, Sizes>>();
 
-  /** `bytes`: 0 for a deleted object. */
+  /** Records the size of an object. `bytes`: 0 for a deleted one. */
   note({ kind }: Named, { namespace = '', name = '' }: { namespace?: string; name?: string }, bytes: number): void {
     const namespaces = this.#kinds.get(kind) ?? new Map<string, Sizes>();
     const sizes = namespaces.get(namespace) ?? { total: 0, byName: new Map<string, number>() };
@@ -27,7 +28,7 @@ export class WatchedSizes {
     this.#kinds.set(kind, namespaces);
   }
 
-  /** A watch that begins reports all objects, and no earlier deletion. */
+  /** Forgets the sizes in a scope, for a watch that begins: it reports all objects, and no earlier deletion. */
   clear({ kind }: Named, { namespace }: Scope): void {
     if (namespace === undefined) this.#kinds.delete(kind);
     else this.#kinds.get(kind)?.delete(namespace);
@@ -37,7 +38,7 @@ export class WatchedSizes {
     return this.#kinds.get(kind)?.get(namespace)?.total ?? 0;
   }
 
-  /** The namespaces in which this kind takes more. */
+  /** The namespaces in which this kind takes more than `bytes`. */
   above({ kind }: Named, bytes: number): readonly string[] {
     return [...(this.#kinds.get(kind) ?? [])].filter(([, { total }]) => total > bytes).map(([namespace]) => namespace);
   }

@@ -30,15 +30,15 @@ export interface WatcherOptions {
 
 const retry: BackOff = { firstMs: 250, maxMs: 10_000 };
 
-/** Permissions change rarely, so an optional watch that stays forbidden is tried more and more rarely. */
+/** Back-off of an optional watch that stays forbidden. Long, because permissions change rarely. */
 const deniedRetry: BackOff = { firstMs: 1_000, maxMs: 600_000 };
 
-/** An open watch sends something about every 60 s. */
+/** A watch counts as alive for this long after its last event. An open watch sends something about every 60 s. */
 const aliveForMs = 90_000;
 
 interface Watch extends Watched {
   open: boolean;
-  /** Time of the last news, on the clock. */
+  /** Time of the last event, on the clock. */
   heardAt: number | undefined;
   broken: boolean;
   /** Where the next watch continues. Absent: at the start. */
@@ -52,6 +52,7 @@ interface Watch extends Watched {
   denied: string | undefined;
 }
 
+/** Keeps a set of watches open, reconnects them, and reports changes and gaps. */
 export class Watcher {
   readonly #options: WatcherOptions;
   readonly #watches: readonly Watch[];
@@ -76,7 +77,7 @@ export class Watcher {
     await Promise.all(this.#watches.map((watch) => this.#keep(watch, signal)));
   }
 
-  /** True if all watches are open and had news in the last 90 s. A change would have arrived by now. */
+  /** True if all watches are open and had an event in the last 90 s. A change would have arrived by now. */
   alive(): boolean {
     const since = this.#options.clock.now() - aliveForMs;
     return this.#watches.every(
@@ -90,7 +91,7 @@ export class Watcher {
     return this.#watches.find(({ optional, denied }) => optional !== true && denied !== undefined)?.denied;
   }
 
-  /** The oldest of the last news of the watches of this kind, on the clock. Undefined if one had none. */
+  /** When the watch of this kind that has been silent longest had its last event, on the clock. Undefined if one had none. */
   lastHeard(kind: Kind<KubeObject>): number | undefined {
     const heard = this.#watches.filter((watch) => watch.kind === kind).map(({ heardAt }) => heardAt);
     return heard.reduce((a, b) => (a === undefined || b === undefined ? undefined : Math.min(a, b)));
@@ -116,7 +117,7 @@ export class Watcher {
     }
   }
 
-  /** Whether the listener hears about this failure. */
+  /** Records a failure, and returns whether to report it to the listener. */
   #noteFailure(watch: Watch, error: unknown): boolean {
     const wasDenied = watch.denied !== undefined;
     const code = error instanceof KubeError ? error.code : undefined;
@@ -152,6 +153,6 @@ export class Watcher {
   }
 }
 
-/** The kubelet deletes a Pod with a grace period of 0 s. The event DELETED follows within milliseconds, and only that one changes something. */
+/** Whether this is the kubelet's deletion of a Pod with a grace period of 0 s. DELETED follows within milliseconds, and only that changes something. */
 const isLastChange = ({ type, object: { metadata } }: Exclude<WatchEvent<KubeObject>, { type: 'OPEN' | 'BOOKMARK' }>) =>
   type === 'MODIFIED' && metadata?.deletionGracePeriodSeconds === 0 && (metadata.finalizers ?? []).length === 0;

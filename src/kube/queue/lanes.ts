@@ -1,7 +1,7 @@
-// Which of the due keys gets a worker next. Each priority has its own line and its own workers, so none starves.
-// All passes share one core. So while an urgent one works, the other lines use a part of their workers.
-// Why not one line: docs/decisions/0041-overload.md
-// Within a line, the namespaces take turns, so thousands of keys in one do not delay another.
+// Decides which of the due keys gets a worker next. Each priority has its own queue and its own workers, so none starves.
+// All reconciles share one core. So while an urgent one works, the other queues use a fraction of their workers.
+// Why not one queue: docs/decisions/0041-overload.md
+// Within a queue, the namespaces are served round robin, so thousands of keys in one do not delay another.
 import { namespaceIn } from '../sharding/share-table.ts';
 
 export const priorities = ['urgent', 'usual', 'low', 'lowest'] as const;
@@ -9,20 +9,22 @@ export type Priority = (typeof priorities)[number];
 
 const parts: Readonly<Record<Priority, number>> = { urgent: 1, usual: 1, low: 1 / 2, lowest: 1 / 4 };
 
-/** `workers`: of the usual priority. */
+/** The number of workers for a priority. `workers`: the number for the priority `usual`. */
 export const workersFor = (priority: Priority, workers: number): number => Math.ceil(workers * parts[priority]);
 
-/** A line has at most this many passes for each of its workers, with those that were set aside. */
+/** A queue has at most this many reconciles for each of its workers, including those in the background. */
 const passesPerWorker = 8;
 
+/** The fraction of their workers that the other priorities use while an urgent reconcile works. */
 const besideUrgent = 1 / 4;
 
+/** The waiting and running keys of one priority, served round robin by namespace. */
 class Lane {
   /** Due keys by namespace, both in their order. A Set has each key once. */
   readonly waiting = new Map<string, Set<string>>();
-  /** Passes that occupy a worker. */
+  /** Keys whose reconcile occupies a worker. */
   readonly working = new Set<string>();
-  /** Passes that still run, and have given up their worker. */
+  /** Keys whose reconcile still runs, but has given up its worker. */
   readonly aside = new Set<string>();
 
   add(key: string): void {
@@ -49,7 +51,7 @@ class Lane {
     return undefined;
   }
 
-  /** The namespace that has all running passes, if one has. */
+  /** The namespace that has all running reconciles, if one has. */
   soleNamespace(): string | undefined {
     const [first, ...others] = new Set([...this.working, ...this.aside].map(namespaceIn));
     return others.length === 0 ? first : undefined;
@@ -65,13 +67,13 @@ export class Lanes {
   };
   readonly #all = Object.values(this.#lanes);
 
-  /** A key that waits with this priority already keeps its place. */
+  /** Queues the key with this priority only. A key that waits with this priority already keeps its place. */
   add(key: string, priority: Priority): void {
     for (const lane of this.#all) if (lane !== this.#lanes[priority]) lane.remove(key);
     this.#lanes[priority].add(key);
   }
 
-  /** The next key that finds a worker, and occupies it from now on. A pass that `waitsAlone` gains nothing if others make room. */
+  /** Takes the next key that finds a worker, which it occupies from now on. A reconcile that `waitsAlone` gains nothing if others make room. */
   take(workersOf: (priority: Priority) => number, waitsAlone: (key: string) => boolean): string | undefined {
     const isUrgent = [...this.#lanes.urgent.working].some((key) => !waitsAlone(key));
     for (const priority of priorities) {
@@ -85,19 +87,19 @@ export class Lanes {
     return undefined;
   }
 
-  /** These passes go on without their workers. */
+  /** Frees the workers of idle reconciles, which go on without them. */
   setAside(isIdle: (key: string) => boolean): void {
     for (const { working, aside } of this.#all) {
       for (const key of working) if (isIdle(key) && working.delete(key)) aside.add(key);
     }
   }
 
-  /** The pass of this key has ended. */
+  /** Frees the key's place: its reconcile has ended. */
   done(key: string): void {
     for (const { working, aside } of this.#all) if (!working.delete(key)) aside.delete(key);
   }
 
-  /** The key of each namespace that has waited longest in this line. */
+  /** The key of each namespace that has waited longest with this priority. */
   firsts(priority: Priority): readonly string[] {
     return [...this.#lanes[priority].waiting.values()].map(([key = '']) => key);
   }
@@ -114,7 +116,10 @@ export class Lanes {
   }
 }
 
-/** While one namespace has all workers, the others get one more: its passes can be slow on purpose. `part`: of the workers that can be used. */
+/**
+ * The next key, if a worker is free. While one namespace has all workers, the others get one more: its reconciles can be slow on purpose. `part`: the fraction
+ * of the workers that can be used.
+ */
 function nextOf(lane: Lane, workers: number, part: number): string | undefined {
   const { working, aside } = lane;
   if (working.size < workers * part && working.size + aside.size < workers * passesPerWorker) return lane.next();

@@ -1,29 +1,30 @@
-// The work queue decides which key has its pass now. Each key has one pass at a time. A key that is enqueued during its pass gets one more pass.
-// The queue has only keys, and knows nothing about Kubernetes.
+// The work queue decides which key is reconciled now. Each key has one reconcile at a time. A key that is enqueued during its reconcile gets one more. The
+// queue has only keys, and knows nothing about Kubernetes.
 import { backOffMs, type BackOff } from '../../values/backoff.ts';
 import type { Clock } from '../clock.ts';
 import { Lanes, type Priority } from './lanes.ts';
 
+/** Timing and result of one reconcile, for logs and metrics. */
 export interface PassReport {
   readonly key: string;
-  /** Time between the moment when the pass was due and its start. */
+  /** Time between when the reconcile was due and its start. */
   readonly waitedMs: number;
   readonly ranMs: number;
-  /** The error of the pass, and when the key has its next pass. */
+  /** The error of the reconcile, and when the key is retried. */
   readonly failure?: { readonly error: unknown; readonly retryMs: number; readonly failures: number };
 }
 
 export interface QueueOptions {
   readonly clock: Clock;
-  /** One pass. If it throws, the key backs off. The pass asks for its next pass with `later`. */
+  /** One reconcile. If it throws, the key backs off. It asks for the next one with `enqueueAfter`. */
   readonly run: (key: string, signal: AbortSignal) => Promise<void>;
-  /** Number of passes at the same time, for different keys of this priority. It can change at any time. Default: 4. */
+  /** Number of concurrent reconciles, for different keys of this priority. It can change at any time. Default: 4. */
   readonly workers?: (priority: Priority) => number;
   /** Asked whenever the key is due, or enqueued again. Default: usual. */
   readonly priorityOf?: (key: string) => Priority;
-  /** The running pass waits for something that other keys do not need. If that lasts, another key gets its worker. */
+  /** Whether the running reconcile waits for something that other keys do not need. If that lasts, another key gets its worker. */
   readonly waitsAlone?: (key: string) => boolean;
-  /** After this error, no pass of the key starts for so many milliseconds. */
+  /** After this error, no reconcile of the key starts for so many milliseconds. */
   readonly retryAfterMs?: (error: unknown) => number;
   /** The back-off after this error. Default: 0.25 s, doubled up to 60 s. */
   readonly backOff?: (error: unknown) => BackOff;
@@ -34,20 +35,20 @@ export interface QueueOptions {
 
 const defaultBackOff: BackOff = { firstMs: 250, maxMs: 60_000 };
 
-/** `enqueue` ends a back-off early. Failing passes of one key still have at least this distance. */
+/** Least time between failing reconciles of one key, also if `enqueue` ends their back-off early. */
 const rungRetryMs = 1_000;
 
 /** While keys wait, the queue looks for workers this often. */
 const tickMs = 100;
 
-/** A pass keeps its worker for at least this time. */
+/** A reconcile keeps its worker for at least this time, before it can be moved to the background. */
 const asideAfterMs = 500;
 
 interface Entry {
   failures: number;
-  /** After a failure no pass starts before this time, not even after `enqueue`. */
+  /** After a failure no reconcile starts before this time, not even after `enqueue`. */
   notBefore: number;
-  /** When the next pass is due. */
+  /** When the next reconcile is due. */
   due: number | undefined;
   startedAt: number | undefined;
   cancelTimer: (() => void) | undefined;
@@ -67,12 +68,12 @@ export class Queue {
     this.#clock = options.clock;
   }
 
-  /** The object of this key has changed: a pass follows now, or after the running one. */
+  /** Reconciles the key now, or after its running reconcile. */
   enqueue(key: string): void {
     this.later(key, 0);
   }
 
-  /** A pass in this many milliseconds, or earlier. */
+  /** Reconciles the key in this many milliseconds, or earlier. */
   later(key: string, ms: number): void {
     const entry = this.#entries.get(key) ?? newEntry();
     this.#entries.set(key, entry);
@@ -96,12 +97,12 @@ export class Queue {
       .reduce((ms, key) => Math.max(ms, now - (this.#entries.get(key)?.due ?? now)), 0);
   }
 
-  /** Number of keys that have a pass now or later. */
+  /** Number of keys with a running or scheduled reconcile. */
   size(): number {
     return this.#entries.size;
   }
 
-  /** Starts no more passes, fires the signal of the running ones, and resolves when they have ended. */
+  /** Starts no more reconciles, fires the signal of the running ones, and resolves when they have ended. */
   async stop(): Promise<void> {
     this.#stopping.abort();
     for (const entry of this.#entries.values()) entry.cancelTimer?.();
@@ -138,7 +139,7 @@ export class Queue {
     this.#cancelTick = undefined;
     const now = this.#clock.now();
     const isLong = (key: string): boolean => now - (this.#entries.get(key)?.startedAt ?? now) >= asideAfterMs;
-    // After a late timer, passes are slow because this process lacks CPU. More passes would make each one slower.
+    // After a late timer, reconciles are slow because this process lacks CPU. More of them would make each one slower.
     if (now - expected < tickMs / 2)
       this.#lanes.setAside((key) => isLong(key) && this.#options.waitsAlone?.(key) === true);
     this.#startPasses();
@@ -163,7 +164,7 @@ export class Queue {
 
   async #attempt(key: string, entry: Entry): Promise<PassReport['failure']> {
     try {
-      // This turn lets the caller finish before the pass starts.
+      // Yields, so that the caller finishes before the reconcile starts.
       await Promise.resolve();
       await this.#options.run(key, this.#stopping.signal);
       return undefined;

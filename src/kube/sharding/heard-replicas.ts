@@ -1,9 +1,9 @@
-// For how long this replica has known the others, and has not heard of them. Only the own clock counts, so other clocks can be wrong.
+// Tracks how long each replica has been known, and how old its last heartbeat is. Only the local clock counts, so other clocks can be wrong.
 import type { Replica } from './share-plan.ts';
 import { nobody, type Sign, type Table } from './share-table.ts';
 
 interface Heard {
-  /** Undefined: the replica has shares, and no sign. */
+  /** Undefined: the replica has shards, and no heartbeat. */
   readonly sign: Sign | undefined;
   readonly changedAt: number;
   readonly knownAt: number;
@@ -12,7 +12,7 @@ interface Heard {
 export class HeardReplicas {
   #heard = new Map<string, Heard>();
 
-  /** `now`: after the answer with these signs has arrived. */
+  /** Records the heartbeats, and returns all known replicas. `now`: after the answer with these heartbeats has arrived. */
   hear(signs: readonly Sign[], { owners }: Table, now: number): readonly Replica[] {
     const identities = new Set([...signs.map(({ identity }) => identity), ...owners]);
     identities.delete(nobody);

@@ -24,9 +24,10 @@ export interface HeldLeaseOptions {
 /** A null removes the annotation. */
 type Annotations = Readonly<Record<string, string | null>>;
 
-/** The note of the last holder, after the time of its last renewal. */
+/** The annotation with the last holder's handover note, prefixed with the time of its last renewal. */
 const noteAnnotation = 'etcdoperator.dev/note';
 
+/** Acquires, renews and releases one Lease, and remembers its last state. */
 export class HeldLease {
   readonly #options: HeldLeaseOptions;
   /** What the last holder has noted, if it released the Lease shortly before this process took it. */
@@ -70,13 +71,13 @@ export class HeldLease {
     return orAbsent(this.#patch({ metadata: { annotations }, spec: { renewTime: this.#time() } }));
   }
 
-  /** Fails if the Lease has changed since it was seen. */
+  /** Writes annotations and holder. Fails if the Lease has changed since it was seen. */
   change(annotations: Annotations, holder: string): Promise<Lease> {
     const lease = this.seen() ?? {};
     return this.#patch(stateOf(lease, this.#renewed(lease, holder), annotations));
   }
 
-  /** Others can take the Lease at once. `note`: for the next holder. Fails if the Lease has changed since it was seen. */
+  /** Gives up the Lease, so that others can take it at once. `note`: for the next holder. Fails if the Lease has changed since it was seen. */
   async release(annotations: Annotations, note: string | undefined): Promise<void> {
     const lease = this.seen() ?? {};
     const noted = note === undefined ? {} : { [noteAnnotation]: `${renewalOf(lease)} ${note}` };
@@ -88,7 +89,7 @@ export class HeldLease {
     return this.#see(await kube.patch(leases, { namespace, name }, patch));
   }
 
-  /** Without a change by others, our last copy of the Lease is enough. */
+  /** Renews without reading first. Undefined if others have changed or deleted the Lease since it was seen. */
   async #renewAsSeen(askedMs: number | undefined): Promise<number | undefined> {
     try {
       return await this.#write(this.#seen?.lease, askedMs);
@@ -125,7 +126,7 @@ export class HeldLease {
     return sentAt;
   }
 
-  /** Each renewal makes an earlier note worthless, also a renewal by an older version of the operator. */
+  /** The previous holder's note, if it is recent. Each renewal voids an earlier note, also a renewal by an older version of the operator. */
   #noteIn(lease: Lease | undefined, taken: Lease): string | undefined {
     if (lease === undefined) return undefined;
     const isRecent = Math.abs(storedAt(taken) - storedAt(lease)) <= this.#options.durationMs;
@@ -147,7 +148,7 @@ export class HeldLease {
     return { ...common, acquireTime: time, leaseTransitions: lease === undefined ? 0 : leaseTransitions + 1 };
   }
 
-  /** For people: no decision uses these times. */
+  /** The time of day as a MicroTime. For people: no decision uses these times. */
   #time(): string {
     const { now = () => new Date() } = this.#options;
     return now().toISOString().replace('Z', '000Z');

@@ -1,6 +1,6 @@
-// Which replica works where. All replicas share one Lease: each writes its sign of life there, and follows the table of shares.
-// The table changes only under the resourceVersion that was read. A replica gives a share away when its passes there have ended. It takes
-// one only from a replica whose sign has not changed for 13 s, and that replica ends its writes 12 s after it has sent the sign.
+// Shards the namespaces among replicas. All replicas use one Lease: each writes its heartbeat there, and follows the shard table.
+// The table changes only under the resourceVersion that was read. A replica gives a shard away when its reconciles there have ended. It takes one only from a
+// replica whose heartbeat has not changed for 13 s, and that replica ends its writes 12 s after it has sent the heartbeat.
 // A Lease does not stop a replica that was frozen in the middle of a write. So important writes have a resourceVersion or UID.
 // Older operators, and why like this: docs/decisions/0040-shares.md
 import { KubeError } from '../../errors.ts';
@@ -36,9 +36,9 @@ export interface LeaseOptions {
   /** Unique for this process: two processes with the same identity would both work. */
   readonly identity: string;
   readonly shares: OwnShares;
-  /** While not, replicas that are able to work get its shares. */
+  /** Whether this replica is able to work. While not, those that are get its shards. */
   readonly isAble: () => boolean;
-  /** The number of clusters in a share, whoever has it. */
+  /** The number of clusters in a shard, whoever has it. */
   readonly clustersIn: (share: number) => number;
   /** What the next replica should know: a JSON object by `namespace/name`. */
   readonly note: () => string | undefined;
@@ -50,8 +50,9 @@ export interface LeaseOptions {
   readonly now?: () => Date;
 }
 
+/** The handle of a replica's participation in sharding. */
 export interface Membership {
-  /** Gives each share to other replicas as soon as its passes have ended. The last replica releases the Lease. */
+  /** Gives each shard to other replicas as soon as its reconciles have ended. The last replica releases the Lease. */
   stop(): Promise<void>;
 }
 
@@ -61,19 +62,20 @@ const durationMs = 15_000;
 /** Time between the last write and the next owner. Clocks differ in speed, and a server can finish a write that we gave up. */
 const marginMs = 1_000;
 
-/** Time between two looks at the Lease. Every second look writes a sign. */
+/** Time between two polls of the Lease. Every second poll writes a heartbeat. */
 const lookMs = 1_000;
 const signMs = 1_500;
 
-/** While shares are about to move. */
+/** The poll interval while shards are about to move. */
 const hurryMs = 200;
 
-/** After a replica has given clusters away, it gives no more for this time for each, up to a whole step. */
+/** After a replica has handed clusters over, it pauses this long for each of them, up to a whole batch. */
 const pauseMsPerCluster = 200;
 
 /** After so long without an answer, the API server was possibly down for all. Then the silence of others means nothing. */
 const outOfTouchMs = 8_000;
 
+/** Starts this replica's loop of heartbeats and shard moves. */
 export function takePart(options: LeaseOptions): Membership {
   const member = new Member(options);
   const running = member.run();
@@ -85,14 +87,15 @@ export function takePart(options: LeaseOptions): Membership {
   };
 }
 
+/** One replica's loop: sends heartbeats, follows the shard table, and moves shards. */
 class Member {
   readonly #options: LeaseOptions;
   readonly #lease: HeldLease;
   readonly #others = new HeardReplicas();
   readonly #stopping = new AbortController();
-  /** As last seen. Undefined: this replica takes no part, and only waits for the Lease. */
+  /** The shard table as last seen. Undefined: this replica takes no part, and only waits for the Lease. */
   #table: Table | undefined;
-  /** The last sign. Undefined: the next look writes one. */
+  /** Undefined: the next poll writes a heartbeat. */
   #signed: { readonly state: Sign['state']; readonly at: number } | undefined;
   #count = 0;
   #answeredAt = -Infinity;
@@ -121,7 +124,7 @@ class Member {
 
   #takesPart = (): boolean => !this.#stopping.signal.aborted || this.#table !== undefined;
 
-  /** Resolves to the time until the next round. */
+  /** Polls the Lease once, and acts on it. Resolves to the time until the next round. */
   async #round(): Promise<number> {
     const { clock, shares } = this.#options;
     const lease = await (this.#table === undefined ? this.#enter() : this.#look());
@@ -136,7 +139,7 @@ class Member {
     return this.#decide(table, this.#others.hear(signsIn(lease), table, clock.now()), isInTouch);
   }
 
-  /** No sign is written while an older operator holds the Lease: nobody would notice its end. */
+  /** Reads the Lease, or takes a free one and creates the table. No heartbeat is written while an older operator holds it: nobody would notice its end. */
   async #enter(): Promise<Lease | undefined> {
     const { identity, namespace, clock } = this.#options;
     const isTaken = (await this.#lease.renew().catch(withAdvice(namespace))) !== undefined;
@@ -186,7 +189,7 @@ class Member {
     return 0;
   }
 
-  /** The plan, as far as no pass is in its way. */
+  /** The table to write: the plan, except for own shards in which a reconcile still runs. */
   #next(table: Table, { leader, owners: planned }: SharePlan): Table {
     const { identity: me, shares, note } = this.#options;
     const isMine = (share: number): boolean => table.owners[share] === me;
@@ -212,7 +215,7 @@ class Member {
     const { onError, shares, random = Math.random } = this.#options;
     if (isOvertaken(error)) return hurryMs * random();
     onError(error);
-    // A change of the table without an answer can still arrive. After a new sign it fails, and only then a share opens again.
+    // A change of the table without an answer can still arrive. After a new heartbeat it fails, and only then a shard opens again.
     this.#signed = undefined;
     if (!shares.isInTime()) this.#lead(false);
     if (this.#stopping.signal.aborted && allShares.every((share) => shares.isQuiet(share))) this.#table = undefined;

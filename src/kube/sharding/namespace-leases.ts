@@ -21,27 +21,27 @@ export interface NamespaceLeasesOptions {
   readonly now?: () => Date;
 }
 
-/** In each namespace with clusters. */
+/** The name of the Lease in each namespace with clusters. */
 export const namespaceLease = 'etcdclusters.etcdoperator.dev';
 
 /**
- * Of several installations for all namespaces, the holder has the first choice of each free namespace. Earlier releases do no work without
- * this Lease, so holding it also keeps them idle.
+ * The Lease of installations that watch all namespaces: its holder has the first choice of each free namespace. Earlier releases do no work without this Lease,
+ * so holding it also keeps them idle.
  */
 export const everywhere = { namespace: 'default', name: 'all-namespaces.etcdoperator.dev' };
 
 const allNamespaces = 'all namespaces';
 
-/** Long, because the namespaces must not change hands while the replicas of an installation restart. */
+/** The default Lease duration. Long, because the namespaces must not change hands while the replicas of an installation restart. */
 const durationMs = 60_000;
-/** What a replica with 18,000 namespaces asks for. */
+/** The longest Lease duration: what a replica with 18,000 namespaces asks for. */
 const maxDurationMs = 7_200_000;
 const renewMs = 30_000;
 /** A replica with many namespaces renews five Leases a second, and asks for longer Leases. */
 const renewMsPerPlace = 200;
 /** Time between our last write and another installation. */
 const marginMs = 1_000;
-/** How long the holder of `everywhere` has to take a free namespace. */
+/** How long the holder of `allNamespacesLease` has to take a free namespace. */
 const firstChoiceMs = 10_000;
 /** How long another installation has to finish the deletion of a namespace, in which no Lease can exist. */
 const deletionMs = 300_000;
@@ -49,7 +49,7 @@ const deletionMs = 300_000;
 interface Place {
   readonly lease: HeldLease;
   readonly words: string;
-  /** No other installation works there before this moment. */
+  /** No other installation works there before this time. */
   until: number;
   dueAt: number;
   asking: Promise<void> | undefined;
@@ -59,6 +59,7 @@ interface Place {
   freeSince: number | undefined;
 }
 
+/** Holds a Lease in each namespace, so that only one installation of the operator works there. */
 export class NamespaceLeases {
   readonly #options: NamespaceLeasesOptions;
   /** By namespace. */
@@ -84,16 +85,16 @@ export class NamespaceLeases {
     return place.trouble === undefined;
   }
 
-  /** On the clock: no write in this namespace is in progress after this moment. */
+  /** On the clock: the time by which all writes in this namespace must have ended. */
   mayWriteUntil(namespace: string): number {
     return this.#inside(namespace).until - marginMs;
   }
 
-  /** Holds what this installation is for, also while there are no clusters. */
+  /** Renews the Leases that this installation is configured for, also while there are no clusters. */
   async keep(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#askOwn();
-      // No pass has asked for long: the namespace has no clusters any more.
+      // No reconcile has asked for long: the namespace has no clusters any more.
       this.#forget((_, { until, dueAt }) => Math.max(until, dueAt) + durationMs < this.#options.clock.now());
       await pause(this.#options.clock, renewMs / 6, signal);
     }
@@ -115,7 +116,7 @@ export class NamespaceLeases {
     return rival !== undefined && places.some(isProof) && places.every(([, { until }]) => until === -Infinity);
   }
 
-  /** The holder of `everywhere`, if that is another installation. */
+  /** The holder of `allNamespacesLease`, if that is another installation. */
   #rival(): string | undefined {
     return this.#otherHolder(this.#everywhere);
   }
@@ -125,14 +126,14 @@ export class NamespaceLeases {
     return holder === '' || holder === this.#options.installation ? undefined : holder;
   }
 
-  /** Several replicas can renew the Lease for all namespaces. One without shares needs none. */
+  /** The configured Leases that this replica renews. Several replicas can renew the one for all namespaces. One without shards needs none. */
   #own(): readonly Place[] {
     const { namespaces, shares } = this.#options;
     if (namespaces.length === 0) return shares.size() > 0 ? [this.#everywhere] : [];
     return namespaces.filter((namespace) => shares.isOpen(namespace)).map((namespace) => this.#inside(namespace));
   }
 
-  /** An error is kept as the trouble of its place. */
+  /** Renews the configured Leases. An error is not thrown: it is kept in the Lease's `trouble`. */
   async #askOwn(): Promise<void> {
     await Promise.all(this.#own().map((place) => this.#ask(place).catch(() => undefined)));
   }
@@ -155,7 +156,7 @@ export class NamespaceLeases {
     for (const [namespace, place] of this.#places) if (isOver(namespace, place)) this.#places.delete(namespace);
   }
 
-  /** Many passes ask at the same time, and one request is enough for all. */
+  /** Renews the Lease if that is due. Concurrent reconciles share one request. */
   async #ask(place: Place): Promise<void> {
     const now = this.#options.clock.now();
     if (now < place.dueAt) return place.asking;
@@ -164,7 +165,7 @@ export class NamespaceLeases {
     try {
       await place.asking;
     } catch (error) {
-      // The next pass asks again, if it depends on this Lease.
+      // The next reconcile asks again, if it depends on this Lease.
       if (place !== this.#everywhere) place.dueAt = -Infinity;
       place.trouble = `the operator cannot hold the Lease for ${place.words}: ${String(error)}`;
       throw error;
@@ -198,7 +199,7 @@ export class NamespaceLeases {
     return Math.min((maxDurationMs * renewMs) / durationMs, Math.max(renewMs, this.#places.size * renewMsPerPlace));
   }
 
-  /** True while the holder of `everywhere` has the first choice of this namespace. What this installation holds, it keeps. */
+  /** True while the holder of `allNamespacesLease` has the first choice of this namespace. What this installation holds, it keeps. */
   async #leavesToRival(place: Place, now: number): Promise<boolean> {
     if (place === this.#everywhere || this.#rival() === undefined || place.until > now) return false;
     const isFree = ((await place.lease.read())?.spec?.holderIdentity ?? '') === '';
@@ -206,7 +207,7 @@ export class NamespaceLeases {
     return place.freeSince !== undefined && now < place.freeSince + firstChoiceMs;
   }
 
-  /** A namespace that is being deleted takes no Lease, and its deletion must not wait for one. Its last holder goes first. */
+  /** Decides who works in a terminating namespace: it takes no Lease, and its deletion must not wait for one. Its last holder goes first. */
   #withoutLease(place: Place, now: number, error: unknown): number | undefined {
     const isEnding = error instanceof KubeError && (error.code === 'NotFound' || isInEndingNamespace(error));
     if (!isEnding) throw error;
@@ -216,7 +217,7 @@ export class NamespaceLeases {
   }
 }
 
-/** Replicas that get shares at the same moment also renew the Lease for all namespaces at the same moment. */
+/** Retries after a write conflict. Replicas that get shards at the same time also renew the Lease for all namespaces at the same time. */
 async function despiteReplicas<T>(renew: () => Promise<T>, tries = 5): Promise<T> {
   try {
     return await renew();
@@ -226,7 +227,7 @@ async function despiteReplicas<T>(renew: () => Promise<T>, tries = 5): Promise<T
   }
 }
 
-/** The holder is any text that somebody has written, so only the length of two names is quoted. */
+/** Says that another operator works there. The holder is any text that somebody has written, so only the length of two names is quoted. */
 function idleWords({ words, lease }: Place, holder: string): string {
   const [namespace, name] = holder.slice(0, 317).split('/');
   const minutes = Math.ceil(lease.durationMs() / 60_000);

@@ -1,28 +1,29 @@
-// The shares that this replica works in, until when it is allowed to write there, and which passes run in them.
+// The shards that this replica works in, until when it is allowed to write there, and which reconciles run in them.
 import type { Clock } from '../clock.ts';
 import { shareCount, shareOf, type Notes } from './share-table.ts';
 
-/** Whether a namespace is among those that have come or gone. */
+/** Whether a namespace is in the shards that have opened or left. */
 export type Among = (namespace: string) => boolean;
 
 export interface ShareListener {
-  /** Passes can begin there. `notes`: of the replica that worked there a moment ago. */
+  /** Reconciles can begin in these namespaces. `notes`: from the replica that worked there just before. */
   readonly opened?: (among: Among, notes: Notes) => void;
-  /** Another replica can work there. No pass runs there any more. */
+  /** Another replica can work in these namespaces. No reconcile runs there any more. */
   readonly left?: (among: Among) => void;
 }
 
-/** What controllers need to know. */
+/** A controller's view of the shards that this replica owns. */
 export interface Shares {
+  /** Whether this replica can start a reconcile in the namespace. */
   isOpen(namespace: string): boolean;
-  /** The number of shares. */
+  /** The number of shards that this replica has. */
   size(): number;
-  /** The share does not move on in order, and does not open again, until the pass has ended. */
+  /** Runs a reconcile. Until it has ended, the shard of the namespace is not handed over, and does not open again. */
   during(namespace: string, pass: () => Promise<void>): Promise<void>;
   listen(listener: ShareListener): void;
 }
 
-/** For controllers that work alone. */
+/** Owns every shard. For controllers that work alone. */
 export const allOpen: Shares = {
   isOpen: () => true,
   size: () => shareCount,
@@ -30,13 +31,13 @@ export const allOpen: Shares = {
   listen: () => undefined,
 };
 
-/** `closing`: no pass begins, and those that run can still write. `lost`: they cannot. */
+/** `closing`: no reconcile begins, and those that run can still write. `lost`: they cannot. */
 type State = 'open' | 'closing' | 'lost';
 
 export class OwnShares implements Shares {
   readonly #clock: Clock;
   readonly #states = new Map<number, State>();
-  /** The number of passes, by share. */
+  /** The number of running reconciles, by shard. */
   readonly #running = new Map<number, number>();
   readonly #listeners: ShareListener[] = [];
   #until = -Infinity;
@@ -67,7 +68,7 @@ export class OwnShares implements Shares {
     this.#listeners.push(listener);
   }
 
-  /** On the clock: no write is in progress after this moment. If it has passed, start no write. */
+  /** On the clock: the time by which all writes in this namespace must have ended. If it has passed, start no write. */
   mayWriteUntil(namespace: string): number {
     const state = this.#states.get(shareOf(namespace));
     return state === 'open' || state === 'closing' ? this.#until : -Infinity;
@@ -85,7 +86,7 @@ export class OwnShares implements Shares {
     return !this.#running.has(share);
   }
 
-  /** No other replica takes a share from this one before that moment. */
+  /** Extends the ownership: no other replica takes a shard from this one before `until`. */
   keepUntil(until: number): void {
     // Not only by the timer, which fires late in a process that was frozen.
     if (!this.isInTime()) this.loseAll();
@@ -100,11 +101,11 @@ export class OwnShares implements Shares {
     this.#lose([...this.#states.keys()]);
   }
 
-  /** `owned`: as the table says. `keeps`: the share is not about to move on. */
+  /** Opens, closes and drops shards. `owned`: as the table says. `keeps`: the shard is not about to move. */
   follow(owned: readonly number[], keeps: (share: number) => boolean, notes: Notes): void {
     this.#lose([...this.#states.keys()].filter((share) => !owned.includes(share)));
     const before = new Map(this.#states);
-    // A pass that began before its share was lost has an old view, so it never writes again.
+    // A reconcile that began before its shard was lost has an old view, so it never writes again.
     const usable = this.isInTime() ? owned.filter((share) => before.get(share) !== 'lost') : [];
     for (const share of usable) this.#states.set(share, keeps(share) ? 'open' : 'closing');
     const opened = usable.filter((share) => keeps(share) && before.get(share) !== 'open');

@@ -1,28 +1,28 @@
-// Who should have which share. A replica moves only its own shares, and those of replicas that are gone. Pure.
+// Decides which replica should own which shard. A replica moves only its own shards, and those of replicas that are gone. Pure.
 // Why like this: docs/decisions/0040-shares.md
 import { allShares, nobody, type Sign, type Table } from './share-table.ts';
 
-/** After this silence, a replica is gone. With the second that others need to see a sign, another replica has its shares within 15 s. */
+/** Without a heartbeat for this long, a replica is gone. With the second that others need to see a heartbeat, another has its shards within 15 s. */
 export const goneAfterMs = 13_000;
 
-/** A replica that has missed a sign is possibly gone soon. */
+/** After this silence a replica has missed a heartbeat, and is possibly gone soon. */
 const doubtfulAfterMs = 4_500;
 
 /**
- * Until then, a replica gets only the shares of one that gives up all. So in a rollout nothing else moves. Longer than `goneAfterMs`: a
- * process that has just started needs seconds more for its first repairs than one that works already.
+ * Until it has been known this long, a replica gets only the shards of one that gives up all. So in a rollout nothing else moves. Longer than
+ * `replicaGoneAfterMs`: a process that has just started needs seconds more for its first repairs than one that works already.
  */
 const provenAfterMs = 15_000;
 
-/** Nobody watches a cluster between its move and its first pass. So a replica gets about this many at once from one that is well. */
+/** About how many clusters a replica gets at once from a healthy one. Nobody watches a cluster between its move and its first reconcile. */
 export const clustersInStep = 25;
 
-/** What one core carries. A replica with more is not well, and gives the rest away at once. */
+/** What one core carries. A replica with more clusters is overloaded, and gives the rest away at once. */
 const mostCarried = 1_000;
 
-/** The times are those of the replica that decides. */
+/** An operator replica, with times measured by the replica that decides. */
 export interface Replica extends Pick<Sign, 'identity' | 'state'> {
-  /** Since its sign has last changed. */
+  /** Time since its heartbeat last changed. */
   readonly silentMs: number;
   readonly knownMs: number;
 }
@@ -30,9 +30,9 @@ export interface Replica extends Pick<Sign, 'identity' | 'state'> {
 export interface Situation {
   readonly me: string;
   readonly table: Pick<Table, 'leader' | 'owners'>;
-  /** All that have a sign or a share. */
+  /** All that have a heartbeat or a shard. */
   readonly replicas: readonly Replica[];
-  /** The number of clusters in a share. */
+  /** The number of clusters in a shard. */
   readonly clustersIn: (share: number) => number;
   /** Others are still busy with the clusters that this replica has given them. */
   readonly hasJustGiven: boolean;
@@ -48,7 +48,7 @@ export function planShares({ me, table, replicas, clustersIn, hasJustGiven }: Si
   const present = replicas.filter((replica) => !isGone(replica));
   const takers = takersOf(present);
   const owners = [...table.owners];
-  // Empty shares are spread, too: namespaces that come later fall into them.
+  // Empty shards are spread, too: namespaces that come later fall into them.
   const isEmpty = (share: number): number => Number(clustersIn(share) === 0);
   const kinds = [new Loads(owners, clustersIn, clustersInStep), new Loads(owners, isEmpty, Infinity)];
   const takes = takers.some(({ identity }) => identity === me);
@@ -62,7 +62,7 @@ export function planShares({ me, table, replicas, clustersIn, hasJustGiven }: Si
   return { leader: leaderAmong(present, table.leader, me), owners, gone };
 }
 
-/** If no replica is able to work, they still keep the shares: then the status of each cluster says what is missing. */
+/** The replicas that can get shards. If none is able to work, they still keep the shards: then the status of each cluster says what is missing. */
 function takersOf(present: readonly Replica[]): readonly Replica[] {
   const staying = present.filter(({ state }) => state !== 'Ending');
   const heard = staying.filter(({ silentMs }) => silentMs < doubtfulAfterMs);
@@ -77,7 +77,7 @@ function leaderAmong(present: readonly Replica[], leader: string, me: string): s
   return ends ? ([...takersOf(others), ...others][0]?.identity ?? me) : me;
 }
 
-/** What each replica carries of the shares that have a weight. Moves them in `owners`. */
+/** Tracks each replica's load of the shards that have a weight, and moves shards in `owners`. */
 class Loads {
   readonly #owners: string[];
   readonly #weight: (share: number) => number;
@@ -86,7 +86,7 @@ class Loads {
   readonly #shares: readonly number[];
   readonly #loads = new Map<string, number>();
 
-  /** `step`: the weight after which a replica gets no more from `even`. */
+  /** `step`: the weight after which a replica gets no more from `rebalance`. */
   constructor(owners: string[], weight: (share: number) => number, step: number) {
     this.#step = step;
     this.#owners = owners;
@@ -99,12 +99,12 @@ class Loads {
     for (const share of this.#shares) if (isFree(this.#owners[share] ?? nobody)) this.#give(share, among);
   }
 
-  /** Replicas are even enough if they differ by ten, or by a fifth of the average. */
+  /** Whether this replica's load exceeds the lightest by more than ten, and by more than a fifth of the average. */
   isUneven(me: string, among: readonly Replica[]): boolean {
     return this.#lead(me, among) > Math.max(10, this.#average(among) / 5);
   }
 
-  /** Each move makes two replicas more even, so no share moves back and forth. */
+  /** Moves own shards to lighter replicas. Each move makes two replicas more even, so no shard moves back and forth. */
   even(me: string, among: readonly Replica[]): void {
     const average = this.#average(among);
     const before = new Map(this.#loads);

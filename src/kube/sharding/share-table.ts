@@ -1,22 +1,22 @@
-// What the replicas of an installation write into their Lease: a table that says who has which share of the namespaces, and a sign of life of each.
-// Replicas of different versions read this side by side, so `shareOf` and both formats never change. Pure.
+// What the replicas of an installation write into their Lease: a table that says who owns which shard of the namespaces, and a heartbeat of each.
+// Replicas of different versions read this side by side, so `shardOf` and both formats never change. Pure.
 import { hash } from '../../values/hash.ts';
 import { jsonIn } from '../../values/json.ts';
 import type { Lease } from '../objects.ts';
 
-/** Each namespace belongs to one of these. So the table has the same size for any number of namespaces. */
+/** The fixed number of shards that namespaces are hashed into. So the table has the same size for any number of namespaces. */
 export const shareCount = 240;
 
 export const allShares: readonly number[] = Array.from({ length: shareCount }, (_, share) => share);
 
-/** FNV-1a with 32 bits. A prime comes first, so that all bits count. */
+/** The shard of a namespace, by FNV-1a with 32 bits. The hash is taken modulo a prime first, so that all bits count. */
 export function shareOf(namespace: string): number {
   let sum = 0x811c9dc5;
   for (let at = 0; at < namespace.length; at += 1) sum = Math.imul(sum ^ namespace.charCodeAt(at), 0x01000193);
   return ((sum >>> 0) % 1_000_003) % shareCount;
 }
 
-/** `key`: `namespace/name`. */
+/** The namespace of a `namespace/name` key. */
 export const namespaceIn = (key: string): string => key.split('/', 1)[0] ?? '';
 
 /** What the next replica should know, by `namespace/name`. */
@@ -25,9 +25,9 @@ export type Notes = Readonly<Record<string, unknown>>;
 export interface Table {
   /** The holder of the Lease. If another one holds it, that is an older operator which works alone, and the table is void. */
   readonly leader: string;
-  /** By share: the identity of a replica, or `nobody`. */
+  /** By shard: the identity of a replica, or `noOwner`. */
   readonly owners: readonly string[];
-  /** For shares that have just moved. */
+  /** For shards that have just moved. */
   readonly notes: Notes;
 }
 
@@ -35,7 +35,7 @@ export const nobody = '';
 
 export interface Sign {
   readonly identity: string;
-  /** Makes each sign differ from all earlier ones. */
+  /** Makes each heartbeat differ from all earlier ones. */
   readonly count: number;
   readonly state: 'Working' | 'Unable' | 'Ending';
 }
@@ -43,7 +43,7 @@ export interface Sign {
 const tableAnnotation = 'etcdoperator.dev/shares';
 const signPrefix = 'replica.etcdoperator.dev/';
 
-/** The annotations of an object can have 256 KiB. */
+/** A longer table is written without its notes. The annotations of an object can have 256 KiB. */
 const mostCharacters = 200_000;
 
 const isFields = (value: unknown): value is Notes => typeof value === 'object' && value !== null;
@@ -56,7 +56,7 @@ export function notesIn(text: string | undefined): Notes {
 export const notesFor = (notes: Notes, has: (share: number) => boolean): Notes =>
   Object.fromEntries(Object.entries(notes).filter(([key]) => has(shareOf(namespaceIn(key)))));
 
-/** Undefined if the Lease has no holder, or one that shares nothing. */
+/** The table in the Lease. Undefined if the Lease has no holder, or one that does not shard. */
 export function tableIn({ metadata, spec }: Lease): Table | undefined {
   const { leader, shares, notes } = notesIn(metadata?.annotations?.[tableAnnotation]);
   if (typeof leader !== 'string' || leader !== spec?.holderIdentity || !isFields(shares)) return undefined;
@@ -74,7 +74,7 @@ export const ownerOf = (lease: Lease, namespace: string): string =>
 export const sharesOf = (owners: Table['owners'], identity: string): readonly number[] =>
   allShares.filter((share) => owners[share] === identity);
 
-/** Annotations for a patch. Without a table: removes it. */
+/** The annotations of a patch that writes the table. Without a table: removes it. */
 export function writtenTable(table: Table | undefined): Readonly<Record<string, string | null>> {
   if (table === undefined) return { [tableAnnotation]: null };
   const { leader, owners, notes } = table;
@@ -84,13 +84,14 @@ export function writtenTable(table: Table | undefined): Readonly<Record<string, 
   return { [tableAnnotation]: whole.length > mostCharacters ? JSON.stringify({ leader, shares }) : whole };
 }
 
-/** The name of a Pod can be too long for the name of an annotation. */
+/** The annotation for a replica's heartbeat. Hashed, because the name of a Pod can be too long for the name of an annotation. */
 const signAnnotation = (identity: string): string => `${signPrefix}${hash(identity)}`;
 
 export const writtenSign = (sign: Sign): Readonly<Record<string, string>> => ({
   [signAnnotation(sign.identity)]: JSON.stringify(sign),
 });
 
+/** The annotations of a patch that removes the heartbeats of these replicas. */
 export const removedSigns = (identities: readonly string[]): Readonly<Record<string, null>> =>
   Object.fromEntries(identities.map((identity) => [signAnnotation(identity), null]));
 
