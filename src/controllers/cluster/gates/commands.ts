@@ -1,18 +1,21 @@
-// Commands of kubectl and etcdctl for the user. Pure.
+// Formats kubectl and etcdctl commands for status messages. Pure.
 import { etcdClusters, group } from '../../../crd/kinds.ts';
 import { isAuthOn } from '../assess/auth/auth.ts';
 import { clusterName } from '../assess/identity.ts';
 import { clientService } from '../desired/names.ts';
 import type { Observed } from '../observed/observed.ts';
 
-/** In the namespace of the cluster, ready to be copied. */
+/** Formats a kubectl command for the namespace of the cluster, ready to be copied. */
 export const kubectl = (o: Observed, command: string): string =>
   `\`kubectl -n ${clusterName(o).namespace} ${command}\``;
 
-/** With the group, because other operators also have a kind EtcdCluster. */
+/** The EtcdCluster as a kubectl argument. Includes the API group, because other operators also have a kind EtcdCluster. */
 export const thisCluster = (o: Observed): string => `${etcdClusters.plural}.${group}/${clusterName(o).name}`;
 
-/** Runs in the Pod of any member that serves clients. The user replaces PASSWORD: images of etcd cannot ask for one, because they have no `stty`. */
+/**
+ * Formats an etcdctl command that runs in the Pod of any member that serves clients. The user replaces PASSWORD: images of etcd cannot prompt for one,
+ * because they have no `stty`.
+ */
 export function etcdctl(o: Observed, command: string): string {
   const user = isAuthOn(o) ? '--user root:PASSWORD ' : '';
   return kubectl(o, `exec svc/${clientService(clusterName(o).name)} -- etcdctl ${user}${command}`);

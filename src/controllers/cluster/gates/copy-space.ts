@@ -1,4 +1,4 @@
-// Whether the members of a copy have room for the first writes after a takeover. The feeder defragments them. Pure.
+// Whether the members of a standby have room for the first writes after a takeover. The feeder defragments them. Pure.
 import { isFull, needsDefragmentation, type Space } from '../../../etcd/copy-space.ts';
 import { roundedUp } from '../../../etcd/arguments.ts';
 import { listedShortly, withFullStop } from '../../../values/sentence.ts';
@@ -8,7 +8,7 @@ import type { Observed } from '../observed/observed.ts';
 import type { Obstacle } from './standby/source-objects.ts';
 import { howToRaiseQuota } from './standby/source.ts';
 
-/** A feeder of an earlier release reports no sizes. */
+/** Blocks a switch while databases of the standby are full or need defragmentation. A feeder of an earlier release reports no sizes. */
 export function copySpace(o: Observed): readonly Obstacle[] {
   const quota = quotaOf(o.cluster.spec) ?? Infinity;
   const fragmented = namesWith(o, (space) =>
@@ -33,5 +33,6 @@ export function copySpace(o: Observed): readonly Obstacle[] {
   return [{ reason: 'CopyFull', message, action: `The feeder retries. ${raise}` }];
 }
 
+/** Names of the standby members whose database size matches the predicate. */
 const namesWith = (o: Observed, isSo: (space: Space) => boolean): readonly string[] =>
   (copyState(o)?.members ?? []).filter(({ space }) => space !== undefined && isSo(space)).map(({ name }) => name);

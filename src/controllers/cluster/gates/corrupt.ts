@@ -1,4 +1,4 @@
-// Voters that leave because of their data, and who joins meanwhile. The rules for members share these conditions. Pure.
+// Which voters are removed because their data is corrupt, and whether a new member may join meanwhile. The membership rules share these conditions. Pure.
 // Why the order depends on the size of the data: docs/decisions/0018-members-with-wrong-data.md
 import { oncePerObject } from '../../../values/memo.ts';
 import { isDatabaseSmall, isLedWrongly, isUndecided, outvoted, unwellBeside } from '../assess/comparison.ts';
@@ -8,13 +8,13 @@ import { acceptedTasks } from '../assess/wanted.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
-/** The EtcdOperation that asks for the replacement of this member. It names the etcd cluster, so it never counts for another one. */
+/** The name of the EtcdOperation that requests the replacement of this member. It names the etcd cluster, so it never counts for another one. */
 export const replacementAsked = (o: Observed, m: Member): string | undefined =>
   acceptedTasks(o, 'ReplaceMember').find(
     ({ spec }) => spec.member === m.name && spec.clusterID === o.cluster.status?.clusterID,
   )?.operation;
 
-/** Why a voter leaves because of its data. Without a majority, a person says whose data is wrong. */
+/** Why a voter is removed as corrupt; undefined if it is not. If no majority has the same data, a person decides whose data is wrong. */
 export function whyCorrupt(o: Observed, m: Member): string | undefined {
   if (!isVoter(m)) return undefined;
   const operation = replacementAsked(o, m);
@@ -23,6 +23,7 @@ export function whyCorrupt(o: Observed, m: Member): string | undefined {
   return isAllowed && m.latch.data === 'Differs' && outvoted(o).includes(m) ? 'most voters have other data' : undefined;
 }
 
+/** The voters that must be removed because their data is wrong. */
 export const corruptVoters: (o: Observed) => readonly Member[] = oncePerObject((o) =>
   o.members.filter((m) => whyCorrupt(o, m) !== undefined),
 );
@@ -35,6 +36,7 @@ export const corruptVoters: (o: Observed) => readonly Member[] = oncePerObject((
 export const leavesFirst = (o: Observed, m: Member): boolean =>
   isDatabaseSmall(o) || !isHealthy(m) || isUndecided(o) || isWithoutRoom(o) || isStuckWithLeader(o);
 
+/** Whether the leader has wrong data and cannot transfer leadership. */
 function isStuckWithLeader(o: Observed): boolean {
   const leader = leaderOf(o);
   return leader !== undefined && isLedWrongly(o) && !canHandOver(o, leader);
@@ -43,13 +45,13 @@ function isStuckWithLeader(o: Observed): boolean {
 export const isWithoutRoom = (o: Observed): boolean =>
   newMembers(o).length > 0 && newMembers(o).every(({ pod }) => pod?.unschedulableSince !== undefined);
 
-/** Whether a new member would copy the right data, and the others can do without more time for it. */
+/** Whether a new member may join now: it would get the right data, and the others can afford the time that this takes. */
 export function mayJoin(o: Observed): boolean {
   const corrupt = corruptVoters(o);
   if (corrupt.length === 0) return true;
   return !isLedWrongly(o) && unwellBeside(o, corrupt).length === 0 && !corrupt.some((m) => leavesFirst(o, m));
 }
 
-/** The learner has possibly copied wrong data. A copy of a small database is made again in a moment, so there is no doubt to keep. */
+/** Whether the learner has possibly received wrong data. A small database is transferred again quickly, so there any corrupt voter is reason enough. */
 export const isCopyInDoubt = (o: Observed): boolean =>
   corruptVoters(o).length > 0 && (isDatabaseSmall(o) || isLedWrongly(o));

@@ -1,5 +1,5 @@
-// The defragmentation of a member that runs. The member answers no client meanwhile: up to 20 s for each GB of data. Pure.
-// Dangers avoided: two members are silent at once, leases end because the leader is silent, or writes wait because the
+// Online defragmentation of a member. The member answers no client meanwhile: up to 20 s for each GB of data. Pure.
+// Dangers avoided: two members are blocked at once, leases expire because the leader is blocked, or writes wait because the
 // membership changes meanwhile.
 import type { Reason } from '../../../crd/reasons.ts';
 import { durationMs } from '../../../values/duration.ts';
@@ -27,10 +27,11 @@ interface Order {
   readonly reason: Reason;
   /** Why this is done, as a sentence. */
   readonly why: string;
-  /** The member first deletes values that are older than this revision. */
+  /** The revision to compact to first. */
   readonly compactTo?: number | undefined;
 }
 
+/** Defragments the member if that is safe now, and waits otherwise. A leader first transfers leadership. */
 export function defragment(o: Observed, m: Member, { reason, why, compactTo }: Order): Verdict | undefined {
   const blocked = whatBlocks(o);
   if (blocked !== undefined) return wait(reason, `${why} ${m.name} waits: ${blocked}.`);
@@ -46,6 +47,7 @@ export function defragment(o: Observed, m: Member, { reason, why, compactTo }: O
   return actIfAny(reason, `${why} The operator defragments ${m.name}.`, steps);
 }
 
+/** Why no member may be defragmented now; undefined if nothing prevents it. */
 function whatBlocks(o: Observed): string | undefined {
   const joining = o.members.find(isLearner) ?? o.foreign.find((m) => m.isLearner);
   if (joining !== undefined) return `${joining.name === '' ? 'a learner' : joining.name} joins the cluster`;
@@ -55,7 +57,7 @@ function whatBlocks(o: Observed): string | undefined {
   return voterCount(o) > 1 && leaderOf(o) === undefined ? whyNoLeader(o) : undefined;
 }
 
-/** Voters that perhaps run, though they do not serve. Those that are down are no part of the quorum. */
+/** Unhealthy voters that are possibly still running. Those that are down do not count: they are no part of the quorum. */
 export const unclearVoters = (o: Observed): readonly Member[] =>
   o.members.filter(
     (m) =>
@@ -63,8 +65,8 @@ export const unclearVoters = (o: Observed): readonly Member[] =>
   );
 
 /**
- * Old values up to this revision can be deleted. Undefined: the cluster keeps its history on purpose, and no EtcdOperation
- * gives it up. Who keeps ten minutes or less only has to list again after a disconnection.
+ * The revision up to which the keyspace may be compacted. Undefined: the cluster retains its revisions on purpose, and no EtcdOperation gives them up.
+ * With a retention of ten minutes or less, clients only have to list again after a disconnection.
  */
 export function compactableTo(o: Observed): number | undefined {
   const latest = Math.max(0, ...o.members.map((m) => answerOf(m)?.revision ?? 0));
@@ -74,4 +76,5 @@ export function compactableTo(o: Observed): number | undefined {
   return latest - kept > 0 ? latest - kept : undefined;
 }
 
+/** An auto-compaction period up to this length does not prevent compaction to the latest revision. */
 const shortMs = 600_000;

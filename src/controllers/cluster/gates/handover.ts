@@ -8,8 +8,8 @@ import { stayingVoters } from './leaving.ts';
 import { act, type Act } from './rule.ts';
 
 /**
- * Healthy voters that stay and have caught up. First those whose nodes are not cordoned, then those with the smallest
- * lag.
+ * The members that can become leader, best first: healthy voters that stay and have caught up. Those on uncordoned nodes come first, then those with the
+ * smallest lag.
  */
 export function leaderCandidates(o: Observed, leader: Member): readonly Member[] {
   const lag = (m: Member): number => lagOf(o, m) ?? Infinity;
@@ -19,7 +19,7 @@ export function leaderCandidates(o: Observed, leader: Member): readonly Member[]
     .sort((a, b) => cordoned(a) - cordoned(b) || lag(a) - lag(b));
 }
 
-/** Undefined where `m` is not the leader, and where no other member can lead. */
+/** Moves leadership away from `m` before it is disrupted. Undefined if `m` is not the leader, or no other member can lead. */
 export function handOverBefore(
   o: Observed,
   m: Member,

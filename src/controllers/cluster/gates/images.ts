@@ -15,7 +15,7 @@ import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { stalled, wait, type Verdict } from './rule.ts';
 
-/** What to wait for, or to fix. Undefined: all images are checked, or the next member that restarts is the trial. */
+/** Holds back restarts until the new images are pulled and verified. Undefined: all images are verified, or the next member that restarts is the trial. */
 export function imageGate(o: Observed, members: readonly Member[] = o.members): Verdict | undefined {
   const unseen = members.filter(
     (m) => isVoter(m) && m.pod?.deleting === false && !isChecked(o, m) && !isPassedOver(o, m),
@@ -31,23 +31,24 @@ export function imageGate(o: Observed, members: readonly Member[] = o.members): 
   );
 }
 
-/** A trial can fail, so all voters must be healthy. */
+/** Whether a trial restart replaces an image check that cannot run. A trial can fail, so all voters must be healthy. */
 const isPassedOver = (o: Observed, m: Member): boolean =>
   whyUncheckable(o, m) !== undefined && healthyVoters(o).length === voterCount(o);
 
-/** For the status, while members restart with images that no Pod could check. */
+/** The status message while members restart with images that no Pod could check. */
 export function trialInWords(o: Observed, members: readonly Member[]): string | undefined {
   const [why] = members.flatMap((m) => whyUncheckable(o, m) ?? []);
   return why && `The restarted member is the trial: no Pod could check its image before. ${why}`;
 }
 
+/** Why a node cannot run the image of one etcd version. */
 interface Trouble {
   readonly node: string;
   readonly version: string;
   readonly words: string;
 }
 
-/** Names the first trouble, with all nodes that have the same. */
+/** Stalls the rollout with the first problem, and names all nodes that have the same one. */
 function imageTrouble(troubles: readonly Trouble[]): Verdict | undefined {
   const [first] = troubles;
   if (first === undefined) return undefined;
@@ -58,7 +59,7 @@ function imageTrouble(troubles: readonly Trouble[]): Verdict | undefined {
   });
 }
 
-/** The rule `images` creates the Pod again. */
+/** Waits, and later stalls, if a node does not run the Pod that checks images. The rule `images` creates the Pod again. */
 function failedPod(o: Observed, members: readonly Member[]): Verdict | undefined {
   const [m] = members.filter(({ imagePod }) => imagePod?.failed !== undefined);
   if (m?.imagePod === undefined) return undefined;
@@ -70,6 +71,7 @@ function failedPod(o: Observed, members: readonly Member[]): Verdict | undefined
   return stalled('RolloutStalled', message, { next, action: whatToDo(m.imagePod, node) });
 }
 
+/** Tells the user how to get the image check Pod running. */
 function whatToDo({ isUnscheduled, hasNoRoom }: ImagePodFacts, node: string): string {
   if (isUnscheduled)
     return `Make room on ${node}, or end its cordon. If \`spec.pod.affinity\` keeps Pods apart, let it select only those with the label ${labels.member}.`;
@@ -82,6 +84,7 @@ const troublesOf = ({ pod, imagePod }: Member): readonly Trouble[] =>
     return words === undefined ? [] : [{ node: pod?.node ?? '', version: image.version, words }];
   });
 
+/** Why the image is unusable: it does not run, or contains another etcd version. Undefined: no problem is known. */
 function troubleOf({ image, version, says, trouble }: ImageFacts): string | undefined {
   if (says === undefined || says === version) return says === undefined ? trouble : undefined;
   return says === '' ? `${image} reports no etcd version` : `${image} contains etcd ${says}`;
@@ -100,7 +103,7 @@ export function versionsToCome(o: Observed, { listed: as, latch, pod }: Member):
   return versions.filter((version) => minorOf(version) !== undefined && imageOf(version) !== pod.imageHash);
 }
 
-/** The image Pod checks what the member is about to run. */
+/** Whether the image Pod of the member checks exactly the images that it is about to run. */
 export function isOfToday(o: Observed, m: Member): boolean {
   const { imagePod } = m;
   const versions = versionsToCome(o, m);
@@ -109,13 +112,14 @@ export function isOfToday(o: Observed, m: Member): boolean {
   return isSameSpec && versions.every((version) => imageOf(o, m, version) !== undefined);
 }
 
+/** What the image Pod of the member has found out about the image of this version. */
 const imageOf = (
   { cluster: { spec }, settings }: Observed,
   { imagePod }: Member,
   version: string,
 ): ImageFacts | undefined => imagePod?.images.find(({ image }) => image === desiredImage({ spec, settings, version }));
 
-/** All images are there, and each contains the version of its tag. */
+/** Whether all upcoming images are on the member's node, and each contains the version of its tag. */
 export const isChecked = (o: Observed, m: Member): boolean =>
   versionsToCome(o, m).every((version) => isOfToday(o, m) && imageOf(o, m, version)?.says === version);
 
@@ -127,15 +131,18 @@ export const isChecked = (o: Observed, m: Member): boolean =>
 export const whyUncheckable = (o: Observed, m: Member): string | undefined =>
   voterCount(o) === 1 || isOnWayDown(o, m) ? undefined : (whyRefused(o, m) ?? whyNoRoom(o, m));
 
+/** The message with which Kubernetes has refused image Pods for the current generation of the spec. */
 function whyRefused({ earlier, cluster }: Observed, { imagePod }: Member): string | undefined {
   const refused = earlier?.imagePodsRefused;
   return imagePod === undefined && refused?.generation === cluster.metadata?.generation ? refused?.message : undefined;
 }
 
+/** The failure of the image Pod, once its node has had no room for it for 30 s. */
 const whyNoRoom = ({ now }: Observed, { imagePod }: Member): string | undefined =>
   imagePod?.hasNoRoom === true && now - imagePod.triedSince >= noRoomMs ? imagePod.failed : undefined;
 
 const isOnWayDown = (o: Observed, m: Member): boolean =>
   versionsToCome(o, m).some((version) => olderFirst(version, m.latch.version ?? version) < 0);
 
+/** How long a node may fail to run the image Pod before the rollout stalls, or goes on with a trial. */
 export const noRoomMs = 30_000;

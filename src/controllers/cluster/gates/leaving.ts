@@ -37,6 +37,7 @@ import { isCopyInDoubt, replacementAsked, whyCorrupt } from './corrupt.ts';
 import { imageGate } from './images.ts';
 import { isVersionHeld, versionAllowedNow } from './version-gate.ts';
 
+/** Why a member must be removed from the membership. */
 export interface Leaving {
   /**
    * `Lost`, `Dead`: the member never comes back. `Corrupt`: its data is wrong. `LosesData`: the data is lost when the Pod
@@ -61,22 +62,25 @@ export const leavingMembers: (o: Observed) => ReadonlyMap<Member, Leaving> = onc
   return leaving;
 });
 
+/** Why the member must leave; undefined if it stays. */
 export const leavingOf = (o: Observed, m: Member): Leaving | undefined => leavingMembers(o).get(m);
 
-/** The member never comes back. */
+/** Whether the member has lost its data or counts as dead, and so never comes back. */
 export const neverReturns = (o: Observed, m: Member): boolean => ['Lost', 'Dead'].includes(leavingOf(o, m)?.kind ?? '');
 
+/** The voters that are not to be removed. */
 export const stayingVoters = (o: Observed): readonly Member[] =>
   o.members.filter((m) => isVoter(m) && !leavingMembers(o).has(m));
 
-/** The learner that becomes a voter. */
+/** The learner that is to be promoted, not removed. */
 export const stayingLearner = (o: Observed): Member | undefined =>
   o.members.find((m) => isLearner(m) && !leavingMembers(o).has(m));
 
+/** Why a voter must leave; undefined if it stays. */
 const ofVoter = (o: Observed, m: Member): Leaving | undefined =>
   leavesAnyway(o, m) ?? (isReplacedForSpec(o, m) ? { kind: 'Outdated', why: whyReplaced(o, m) } : undefined);
 
-/** The reasons that do not depend on the spec. */
+/** Why a voter must leave, for the reasons that do not depend on the spec. */
 function leavesAnyway(o: Observed, m: Member): Leaving | undefined {
   const lost = whyLost(o, m);
   if (lost !== undefined) return { kind: 'Lost', why: lost };
@@ -91,13 +95,14 @@ function leavesAnyway(o: Observed, m: Member): Leaving | undefined {
   return ofAsked(o, m);
 }
 
-/** etcd often accepts no successor beside a voter that is down. */
+/** The departure that an EtcdOperation requests. An unhealthy voter counts as dead: etcd often accepts no successor beside a voter that is down. */
 function ofAsked(o: Observed, m: Member): Leaving | undefined {
   const operation = replacementAsked(o, m);
   if (operation === undefined) return undefined;
   return { kind: isHealthy(m) ? 'Asked' : 'Dead', why: `EtcdOperation ${operation} asks for that` };
 }
 
+/** Why an outdated member is replaced instead of restarted. */
 function whyReplaced(o: Observed, m: Member): string {
   const moved = whyMoved(o, m);
   if (moved !== undefined) return moved;
@@ -111,13 +116,13 @@ function whyReplaced(o: Observed, m: Member): string {
 }
 
 /**
- * Some members cannot restart for a new spec: the only voter would cause an outage, data in memory would be lost, and a
- * volume can be of the wrong class or size. A new member with the current spec replaces them, one at a time, the leader
- * last.
+ * Whether the member is replaced now to apply the spec. Some members cannot restart for a new spec: the only voter would cause an outage, data in memory
+ * would be lost, and a volume can be of the wrong class or size. A new member with the current spec replaces them, one at a time, the leader last.
  */
 export const isReplacedForSpec = (o: Observed, m: Member): boolean =>
   m === nextForSpec(o) && imageGate(o, [m]) === undefined;
 
+/** The next voter to replace because it cannot restart with the new spec. Undefined while no replacement may begin. */
 const nextForSpec = oncePerObject((o: Observed): Member | undefined => {
   if (trialOf(o) !== undefined) return undefined;
   // No member can join during a downgrade, or while etcd asks for a user. So none can be replaced.
@@ -135,17 +140,18 @@ const nextForSpec = oncePerObject((o: Observed): Member | undefined => {
   return behind.find((each) => each !== leader) ?? behind[0];
 });
 
-/** The restart of an only voter is an outage. The user can accept that. */
+/** Whether a single voter is replaced instead of restarted. Its restart is an outage, which the user can accept in `spec.rollout.onlyMember`. */
 const isNeverRestarted = (o: Observed): boolean => isOnlyVoter(o) && o.cluster.spec.rollout.onlyMember === 'Replace';
 
-/** A closed window stops the next replacement. A replacement that has begun continues. */
+/** Whether a paused rollout or a closed maintenance window stops replacements. One that has begun continues when the window closes. */
 const isReplacementPaused = (o: Observed): boolean =>
   o.cluster.spec.rollout.paused || (closedNow(o) !== undefined && !isReplacing(o));
 
-/** More members exist, or are being created, than are wanted. */
+/** Whether a replacement is in progress: more members exist, or are being created, than are wanted. */
 const isReplacing = (o: Observed): boolean =>
   o.members.filter((m) => m.listed !== undefined).length + newMembers(o).length > wantedSize(o);
 
+/** Why a learner must leave; undefined if it stays. */
 function ofLearner(o: Observed, m: Member): Leaving | undefined {
   const lost = neverJoined(m) ? undefined : whyLost(o, m);
   if (lost !== undefined) return { kind: 'Lost', why: lost };
@@ -156,24 +162,29 @@ function ofLearner(o: Observed, m: Member): Leaving | undefined {
   return isAnnouncing(o, m) ? undefined : ofStuckLearner(o, m);
 }
 
+/** The departure of a learner that has made no progress for `spec.recovery.replaceAfter`. */
 function ofStuckLearner(o: Observed, m: Member): Leaving | undefined {
   const after = replaceAfterMs(o.cluster.spec);
   if (after === undefined || !isStuck(o, m) || !seenFor(o, stuckTimer(m), after)) return undefined;
   return { kind: 'Stuck', why: `it has made no progress for ${o.cluster.spec.recovery.replaceAfter}` };
 }
 
+/** Whether the member has been down for longer than `spec.recovery.replaceAfter`. */
 function isDead(o: Observed, m: Member): boolean {
   const after = replaceAfterMs(o.cluster.spec);
   return after !== undefined && isDown(o, m) && seenFor(o, downTimer(m), after);
 }
 
-/** A learner on a volume gets a new Pod with the changed spec. One in memory cannot, so another learner takes its place. */
+/**
+ * Whether a learner has exited with an outdated version or spec, and must be replaced. A learner on a volume gets a new Pod with the changed spec. One
+ * in memory cannot, so another learner takes its place.
+ */
 const failsOnEarlierSpec = (o: Observed, m: Member): boolean =>
   m.pod?.container.state === 'exited' &&
   (!versionsNow(o).includes(m.latch.version) ||
     (isInMemory(o, m) && (isBehind(o, m) || isPostponed(o, m) || isLeavingMemory(o, m))));
 
-/** Of the voters, and the next one. */
+/** The etcd versions of the voters, and the next one on the upgrade path. */
 const versionsNow = (o: Observed): readonly (string | undefined)[] => [
   ...o.members.filter(isVoter).flatMap(versionsOf),
   pathNow(o)?.path[0],
@@ -186,13 +197,13 @@ export function deadAt(o: Observed, m: Member): number | undefined {
   return (seenSince(o, downTimer(m)) ?? o.now) + after;
 }
 
-/** The PVC is being deleted, or no new Pod could get the volume. The data exists as long as this Pod. */
+/** Why the member's data will end with its Pod: the PVC is being deleted, or no new Pod could get the volume. */
 function whyLosesData(o: Observed, m: Member): string | undefined {
   if (m.pod === undefined || m.pod.deleting || isInMemory(o, m)) return undefined;
   return m.claim?.deleting === true ? 'its PVC is being deleted' : whyDiskLost(m);
 }
 
-/** Also while the replacement of the only voter takes over: then there are two. */
+/** Whether the cluster has the size 1. Also true while the only voter is being replaced: then there are two. */
 const isOnlyVoter = (o: Observed): boolean => wantedSize(o) === 1 && voterCount(o) <= 2;
 
 /** The members beyond the wanted size: the learner first, then voters. */
@@ -205,6 +216,7 @@ function surplus(o: Observed, leaving: ReadonlyMap<Member, Leaving>): readonly M
   return mostExpendable(o, staying, wanted);
 }
 
+/** The voters to remove so that `wanted` stay, in the order of `removalRank`. */
 function mostExpendable(o: Observed, staying: readonly Member[], wanted: number): readonly Member[] {
   if (staying.length <= wanted) return [];
   const [first, ...rest] = [...staying].sort((a, b) =>
@@ -214,7 +226,7 @@ function mostExpendable(o: Observed, staying: readonly Member[], wanted: number)
 }
 
 /**
- * The smallest leaves first: unhealthy voters before healthy ones, the leader last. A member that was chosen before is
+ * Sort key for scaling down; the smallest is removed first: unhealthy voters before healthy ones, the leader last. A member that was chosen before is
  * chosen again.
  */
 function expendability(o: Observed, staying: readonly Member[], m: Member): readonly (number | string)[] {
@@ -237,6 +249,7 @@ function crowd(all: readonly Member[], m: Member, placeOf: (m: Member) => string
   return place === undefined ? 0 : all.filter((each) => placeOf(each) === place).length;
 }
 
+/** Compares two sort keys lexicographically. */
 function compare(a: readonly (number | string)[], b: readonly (number | string)[]): number {
   const index = a.findIndex((value, i) => value !== b[i]);
   return index === -1 || (a[index] ?? 0) < (b[index] ?? 0) ? -1 : 1;

@@ -1,4 +1,4 @@
-// What the status says when the operator cannot keep the NetworkPolicy as the spec asks. Pure.
+// Status messages for a NetworkPolicy that the operator cannot keep as the spec asks. Pure.
 import type { Reason } from '../../../crd/reasons.ts';
 import { withFullStop } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
@@ -9,6 +9,7 @@ import { kubectl } from './commands.ts';
 
 export const policyNameOf = (o: Observed): string => networkPolicyName(clusterName(o).name);
 
+/** Why the NetworkPolicy cannot be written, and what the user can do. */
 interface Obstacle {
   /** Follows a colon. */
   readonly cause: string;
@@ -37,7 +38,7 @@ interface Words {
   readonly action: string;
 }
 
-/** Only warnings for a cluster that has members: a stalled plan would hide what the members need. */
+/** Status warnings about the NetworkPolicy. Once a cluster has members these do not stall it: a stalled plan would hide what the members need. */
 export const policyWarnings = (o: Observed): readonly Words[] =>
   [notApplied, tenantsNotUpdated, operatorNotAdmitted].flatMap((check) => check(o) ?? []);
 
@@ -48,7 +49,7 @@ function notApplied(o: Observed): Words | undefined {
   return { reason: 'NetworkPolicyNotApplied', message: `${impact}: ${obstacle.cause}`, action: obstacle.action };
 }
 
-/** While the cluster has EtcdUsers, the warning UsersNotUpdated has this refusal. */
+/** Warns that the policy still admits former tenants, because an update was refused. While the cluster has EtcdUsers, UsersNotUpdated reports that. */
 function tenantsNotUpdated(o: Observed): Words | undefined {
   const refused = o.earlier?.refusedAside?.find(({ target }) => target === policyNameOf(o));
   if (refused === undefined || o.grants !== undefined) return undefined;
@@ -59,6 +60,7 @@ function tenantsNotUpdated(o: Observed): Words | undefined {
   };
 }
 
+/** Warns that the policy can lock the operator out, because it cannot select the operator's Pod. */
 function operatorNotAdmitted(o: Observed): Words | undefined {
   const { live, operator } = { ...o.networkPolicy };
   if (!wantsPolicy(o) || live === undefined || operator !== undefined) return undefined;

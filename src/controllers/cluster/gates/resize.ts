@@ -1,4 +1,4 @@
-// The part of a rollout that restarts nobody: members get changed `resources` in their running Pods, one at a time. Pure.
+// In-place Pod resize, the part of a rollout that restarts nobody: running Pods get changed `resources`, one at a time. Pure.
 // Danger avoided: a lower memory limit makes the kernel kill several members at once. The rule `rollout` treats it like a restart.
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { isHealthy, isOnDeadNode, isVoter, leaderOf, voterCount } from '../assess/members.ts';
@@ -12,11 +12,12 @@ import type { ResourceFacts } from '../observed/resources.ts';
 import { handOverBefore } from './handover.ts';
 import { act, stalled, wait, waitUntil, type Verdict } from './rule.ts';
 
+/** An in-place resize, with its member. */
 interface Resizing extends Resize {
   readonly m: Member;
 }
 
-/** The leader is last. */
+/** The in-place resizes of these members, that of the leader last. */
 const resizesOf = (o: Observed, members: readonly Member[]): readonly Resizing[] =>
   members
     .flatMap((m) => {
@@ -25,7 +26,7 @@ const resizesOf = (o: Observed, members: readonly Member[]): readonly Resizing[]
     })
     .sort((a, b) => Number(a.m === leaderOf(o)) - Number(b.m === leaderOf(o)));
 
-/** A resize that has begun ends also while the rollout is paused. */
+/** Records or awaits an in-place resize that has begun, also while the rollout is paused. */
 export function finishResize(o: Observed, behind: readonly Member[]): Verdict | undefined {
   const all = resizesOf(o, behind);
   const applied = all.find(({ state }) => state === 'Applied');
@@ -38,6 +39,7 @@ export function finishResize(o: Observed, behind: readonly Member[]): Verdict | 
   });
 }
 
+/** Stalls the rollout if Kubernetes refuses the new `resources` of a member. */
 function tooMuch(all: readonly Resizing[]): Verdict | undefined {
   const m = all.find(({ state }) => state === 'TooMuch')?.m;
   if (m === undefined) return undefined;
@@ -51,6 +53,7 @@ function tooMuch(all: readonly Resizing[]): Verdict | undefined {
   );
 }
 
+/** Records on the Pod that it has the `resources` of the spec. */
 function noteApplied(o: Observed, { m, fields }: Resizing): Verdict {
   const { uid = '', resources } = m.pod ?? {};
   const resized = fields.includes(memoryLimit) ? resizedNow(o, resources) : undefined;
@@ -60,12 +63,13 @@ function noteApplied(o: Observed, { m, fields }: Resizing): Verdict {
   ]);
 }
 
+/** When and in which container the resize took effect. Undefined if none is open, or it was refused. */
 const resizedNow = ({ now }: Observed, facts: ResourceFacts | undefined) =>
   facts?.open === undefined || facts.refusal !== undefined ? undefined : { at: now, container: facts.open.container };
 
 /**
- * A resize that cannot end a process needs no maintenance window, and no spare member: more memory can be what a cluster in trouble
- * needs. But it stops when a member with the new spec does not work, for example with too little CPU.
+ * Starts a resize that does not lower memory. It cannot kill a process, so it needs no maintenance window and no spare member: more memory can be what a
+ * failing cluster needs. But it stops when a member with the new spec does not work, for example with too little CPU.
  */
 export function resizeHarmlessly(o: Observed, behind: readonly Member[]): Verdict | undefined {
   const due = resizesOf(o, behind).find(
@@ -75,13 +79,13 @@ export function resizeHarmlessly(o: Observed, behind: readonly Member[]): Verdic
   return o.members.some((m) => isVoter(m) && !isOutdated(o, m) && !isHealthy(m)) ? undefined : send(o, due, behind);
 }
 
-/** The caller has checked that the cluster can spare the member. */
+/** Starts a resize that can kill the member, such as a lower memory limit. The caller has checked that the cluster can spare the member. */
 export function resizeSpared(o: Observed, m: Member, behind: readonly Member[]): Verdict | undefined {
   const due = resizesOf(o, [m]).find(({ state }) => state === 'Due');
   return due && (watchResized(o, m) ?? handOverBefore(o, m, 'gets less memory') ?? send(o, due, behind));
 }
 
-/** A limit that is too low kills etcd only when its heap grows. */
+/** Waits until the previous member has run with its lower memory limit for 30 s: a limit that is too low kills etcd only when its heap grows. */
 function watchResized(o: Observed, next: Member): Verdict | undefined {
   const untilOf = ({ pod }: Member): number => {
     const { resized, startedAt = 0 } = pod?.resources ?? {};
@@ -93,9 +97,10 @@ function watchResized(o: Observed, next: Member): Verdict | undefined {
   return waitUntil(untilOf(watched), wait('WaitingForResize', message));
 }
 
+/** How long a member must run with a lower memory limit before the next one gets it. */
 const watchMs = 30_000;
 
-/** The note comes first: without it, the new amounts would look like those of an autoscaler, and stay if the spec is set back. */
+/** Resizes the Pod in place. The note comes first: without it, the new amounts would look like those of an autoscaler, and stay if the spec is set back. */
 function send(o: Observed, { m, fields, amounts }: Resizing, behind: readonly Member[]): Verdict {
   const pod = { member: m.name, uid: m.pod?.uid ?? '' };
   const open = { to: resourcesHash(o), fields, container: m.pod?.containerID ?? '' };

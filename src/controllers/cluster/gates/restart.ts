@@ -17,7 +17,10 @@ import { versionAllowedNow } from './version-gate.ts';
 // does not wait for the kubelet. First it counts the disruption in the budget, as the API server does. From then on, no other tool can evict a
 // Pod. At its next observation it deletes the Pod, if all other members still serve.
 
-/** Another tool can be evicting a Pod at this moment. An eviction would be refused, with a less helpful message. */
+/**
+ * Waits while the PodDisruptionBudget forbids the restart: another tool can be evicting a Pod right now. An eviction would be refused, with a less
+ * helpful message.
+ */
 export function budgetAllows(o: Observed, m: Member): Verdict | undefined {
   if (!isBudgetCurrent(o))
     return wait(
@@ -31,17 +34,19 @@ export function budgetAllows(o: Observed, m: Member): Verdict | undefined {
   );
 }
 
+/** Whether Kubernetes has observed the latest generation of the PodDisruptionBudget. */
 const isBudgetCurrent = ({ budget }: Observed): boolean =>
   (budget?.status?.observedGeneration ?? 0) >= (budget?.metadata?.generation ?? 0);
 
 const isUsedUp = ({ budget }: Observed): boolean => budget?.status?.disruptionsAllowed === 0;
 
-/** The Pods that are about to end. */
+/** The Pods that the PodDisruptionBudget counts as about to end. */
 const counted = ({ budget }: Observed): readonly string[] => Object.keys(budget?.status?.disruptedPods ?? {});
 
+/** Whether the PodDisruptionBudget counts this member, and no other, as disrupted. */
 export const isCounted = (o: Observed, m: Member): boolean => counted(o).join() === m.name;
 
-/** The only cause is a Pod that is not Ready. No eviction is under way, and clients still reach another member. */
+/** Whether only an unready Pod exhausts the budget: no eviction is under way, and clients still reach another member. */
 function isUsedUpByUnreadyPod(o: Observed, m: Member): boolean {
   const voters = o.members.filter(isVoter);
   const ready = voters.filter(({ pod }) => pod?.ready === true);
@@ -50,6 +55,7 @@ function isUsedUpByUnreadyPod(o: Observed, m: Member): boolean {
   return counted(o).length === 0 && ready.length < voters.length && healthy >= ready.length && !isAlone;
 }
 
+/** Evicts the Pod. If the budget is exhausted, first counts the disruption in it, and deletes the Pod at the next observation. */
 export const endWithinBudget =
   (o: Observed): EndPod =>
   (m) => {
@@ -63,12 +69,13 @@ export const endWithinBudget =
 
 // Restarts wait for cordoned nodes. A new Pod of the member gets no node if its volume belongs to this one.
 
-/** The member needs a new Pod, and its node accepts none. */
+/** Whether the member needs a new Pod while its node is cordoned. */
 export function isHeldByNode(o: Observed, m: Member): boolean {
   const version = versionAllowedNow(o, m);
   return version !== undefined && isOnCordonedNode(o, m) && needsNewPod(o, m, version);
 }
 
+/** Holds back the restart of a member on a cordoned node. */
 export function waitForNode(o: Observed, m: Member): Held | undefined {
   if (!isHeldByNode(o, m)) return undefined;
   const node = m.pod?.node ?? '';
@@ -81,8 +88,8 @@ export function waitForNode(o: Observed, m: Member): Held | undefined {
 // Whether changes wait for a window of `spec.maintenance`. Repairs never ask.
 
 /**
- * Undefined while changes are allowed. `message`: what waits. `meanwhile`: another sentence about the time until the
- * window opens.
+ * Waits for the next maintenance window; undefined while changes are allowed. `message`: what waits. `meanwhile`: another sentence about the time until
+ * the window opens.
  */
 export function outsideWindows(o: Seen, message: string, meanwhile = ''): Verdict | undefined {
   const closed = closedNow(o);
@@ -99,7 +106,10 @@ export function outsideWindows(o: Seen, message: string, meanwhile = ''): Verdic
 
 // Members whose image contains another version of etcd than the operator chose.
 
-/** The tag of an image can name another version than the image contains, or somebody changed the image in the Pod. */
+/**
+ * Says so if the member runs another etcd version than intended. The tag of an image can name another version than the image contains, or somebody
+ * changed the image in the Pod.
+ */
 export function wrongVersionOf(o: Observed, m: Member): string | undefined {
   const running = answerOf(m)?.version;
   const { version } = m.latch;
@@ -107,12 +117,16 @@ export function wrongVersionOf(o: Observed, m: Member): string | undefined {
   return running === version ? undefined : `it runs etcd ${running} instead of ${version}`;
 }
 
+/** Why members run a wrong etcd version, and what the user can do. */
 interface WrongImage {
   readonly why: string;
   readonly action: string;
 }
 
-/** `wrong`: members that run a wrong version. A new Pod has the image of the spec again. */
+/**
+ * Tells a mislabelled image from one that somebody changed in the Pod. `wrong`: members that run a wrong version. A new Pod has the image of the spec
+ * again.
+ */
 export function wrongImage(o: Observed, wrong: readonly Member[]): WrongImage {
   const changed = wrong.find(({ pod }) => pod?.imageReplaced === true);
   return changed === undefined

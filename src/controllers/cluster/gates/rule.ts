@@ -1,8 +1,9 @@
-// What a rule is, and what it can answer. A rule reads one observation and nothing else. plan.ts says when it is asked.
+// The type of a rule, and the verdicts that it can return. A rule reads one observation and nothing else. plan.ts says when it is evaluated.
 import type { Reason } from '../../../crd/reasons.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Step } from '../steps/step.ts';
 
+/** One concern of the reconciliation of a cluster: a pure function from an observation to a verdict. */
 export interface Rule {
   /** The name of its file. */
   readonly name: string;
@@ -13,9 +14,10 @@ export interface Rule {
   readonly decide: (o: Observed) => Verdict | undefined;
 }
 
+/** What a rule decides: execute steps, or wait. */
 export type Verdict = Act | Held;
 
-/** For people. Each text has 200 characters at most. */
+/** The reason and the texts of a verdict, for people. Each text has 200 characters at most. */
 interface Words {
   readonly reason: Reason;
   /** The impact and its cause. */
@@ -26,6 +28,7 @@ interface Words {
   readonly action?: string;
 }
 
+/** A verdict that executes steps. */
 export interface Act extends Words {
   readonly kind: 'act';
   /** At most one of them changes the membership. */
@@ -36,10 +39,10 @@ export interface Act extends Words {
   readonly yields?: true;
 }
 
-/** `wait` ends by itself; for `stalled` a person must act. */
+/** A verdict that executes nothing. `wait` ends by itself; for `stalled` a person must act. */
 export interface Held extends Words {
   readonly kind: 'wait' | 'stalled';
-  /** What is missing for other rules meanwhile. */
+  /** The needs that are unmet meanwhile. Later rules that have one of them are skipped. */
   readonly lacks: Lacks;
   /** When the wait ends, or the operator acts; milliseconds since the epoch. */
   readonly until?: number;
@@ -47,11 +50,12 @@ export interface Held extends Words {
   readonly settles?: true;
 }
 
-/** One at least. */
+/** A non-empty list of steps. */
 export type Steps = readonly [Step, ...Step[]] | readonly [...Step[], Step];
 
 type Details = Partial<Omit<Held, 'kind' | 'reason' | 'message'>>;
 
+/** Creates a verdict that waits for something that ends by itself. */
 export const wait = (reason: Reason, message: string, details: Details = {}): Held => ({
   kind: 'wait',
   reason,
@@ -60,14 +64,16 @@ export const wait = (reason: Reason, message: string, details: Details = {}): He
   ...details,
 });
 
+/** Creates a verdict that waits for a person. */
 export const stalled = (reason: Reason, message: string, details: Details = {}): Held => ({
   ...wait(reason, message, details),
   kind: 'stalled',
 });
 
-/** A wait that ends by the clock. */
+/** Adds the time at which a wait ends. */
 export const waitUntil = (until: number, held: Held): Held => ({ ...held, until });
 
+/** Creates a verdict that executes these steps. */
 export const act = (
   reason: Reason,
   message: string,
@@ -92,11 +98,12 @@ export function actIfAny(
   return first === undefined ? undefined : act(reason, message, [first, ...rest], details);
 }
 
+/** Marks an act that nothing depends on: while anything is refused, all later rules go first. */
 export const yielding = (act: Act | undefined): Act | undefined => (act === undefined ? act : { ...act, yields: true });
 
-// What a rule can need before it is asked. A verdict names what is missing, and the rules that need it are not asked at this observation.
+// Needs are the preconditions of rules. A verdict names the unmet ones, and the rules that have them are skipped for this observation.
 
-/** Each need, and what is so where it is met. */
+/** Each need, and the state in which it is met. */
 export const needs = {
   names: 'no other object has a name that the cluster needs',
   'valid spec': 'the spec is valid',
@@ -120,7 +127,8 @@ export const needs = {
   'own downgrade': 'no other tool has enabled a downgrade',
 } as const;
 
+/** The name of a precondition of rules. */
 export type Need = keyof typeof needs;
 
-/** `everything`: no rule is asked, whatever it needs. */
+/** The needs that a verdict reports as unmet. `everything`: all later rules are skipped, whatever they need. */
 export type Lacks = readonly Need[] | 'everything';

@@ -27,13 +27,13 @@ export function whyPodsStay(o: Observed, members: readonly OnNode[]): { next?: s
   };
 }
 
-/** Also where the operator is not allowed to read Nodes. */
+/** Whether the node is not known to be ready or deleted. Also true where the operator is not allowed to read Nodes. */
 const isSilent = ({ nodes }: Observed, node: string): boolean =>
   nodes[node]?.ready !== true && nodes[node]?.gone !== true;
 
 // The wait for an earlier cluster with the same name that is still being deleted.
 
-/** `objects`: as kubectl takes them, for example `pod/shop-abcde`. */
+/** Waits until the objects of an earlier cluster with this name are deleted. `objects`: as kubectl takes them, for example `pod/shop-abcde`. */
 export const waitForOldCluster = (o: Observed, objects: readonly string[], lacks: Lacks): Held =>
   wait(
     'WaitingForOldCluster',

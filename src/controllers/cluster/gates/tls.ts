@@ -9,9 +9,10 @@ import { stalled, wait, type Held, type Lacks } from './rule.ts';
 
 const again = 'The operator looks at the Secret again every 10 s.';
 
-/** `lacks`: absent if all certificates exist. */
+/** A wait or stall if certificates cannot be issued, or a TLS Secret is wrong. `lacks`: absent if all certificates exist. */
 export const wrongSecret = (o: Observed, lacks?: Lacks): Held | undefined => refused(o, lacks) ?? wrong(o, lacks);
 
+/** Stalls on an invalid TLS Secret, or waits if cert-manager is yet to write it. */
 function wrong({ cluster: { spec }, certificates }: Observed, lacks?: Lacks): Held | undefined {
   const { problems, needsPerson } = { ...certificates };
   if (problems === undefined) return undefined;
@@ -29,6 +30,7 @@ function wrong({ cluster: { spec }, certificates }: Observed, lacks?: Lacks): He
   });
 }
 
+/** Stalls if Kubernetes refuses a request that issuing or renewing certificates needs. */
 function refused(o: Observed, lacks: Lacks = []): Held | undefined {
   const { certificates } = o;
   if (certificates?.refusal === undefined) return undefined;
@@ -43,11 +45,12 @@ function refused(o: Observed, lacks: Lacks = []): Held | undefined {
 
 // Members that end connections of the operator because of TLS. Then the network works, and clients probably have the same problem.
 
-/** `members`: those that run, and do not answer. Undefined: none of them has a problem with TLS. */
+/** Stalls if TLS keeps the operator from the members. `members`: those that run, and do not answer. Undefined: none of them has a problem with TLS. */
 export function tlsFailure(o: Observed, members: readonly Member[], lacks: Lacks): Held | undefined {
   return withoutCertificate(members, lacks) ?? refusedByMembers(o, members, lacks);
 }
 
+/** Stalls if the operator has no client certificate for a member. */
 function withoutCertificate(members: readonly Member[], lacks: Lacks): Held | undefined {
   const found = members.find(({ answer }) => !answer.reachable && answer.withoutCertificate === true)?.answer;
   if (found === undefined || found.reachable) return undefined;
@@ -59,6 +62,7 @@ function withoutCertificate(members: readonly Member[], lacks: Lacks): Held | un
   });
 }
 
+/** Stalls if a member with client TLS closes the operator's connections. */
 function refusedByMembers(o: Observed, members: readonly Member[], lacks: Lacks): Held | undefined {
   const found = members.find((m) => !m.answer.reachable && m.answer.ended === true && currentTLS(m).client !== 'Off');
   if (found === undefined || found.answer.reachable) return undefined;

@@ -1,5 +1,5 @@
 // What must be done before members change to the next version on the upgrade path. The cluster version, which is the
-// version that all members understand, says whether that is an upgrade, a downgrade, or a way back. Pure.
+// version that all members understand, says whether that is an upgrade, a downgrade, or a rollback. Pure.
 //
 // Dangers avoided, each seen with real etcd:
 // - etcd 3.7.3 cannot read what 3.5 wrote to the log, and 3.6 panics on the entry that 3.4 writes for each request to
@@ -48,17 +48,19 @@ export const versionAllowedNow = (o: Observed, m: Member): string | undefined =>
   return path === undefined || isVersionHeld(o) ? m.latch.version : path.path[0];
 };
 
-/** No member can change its version now. */
+/** Whether the version gate or the snapshot gate keeps all members at their version. */
 export const isVersionHeld = (o: Observed): boolean => versionGate(o) !== undefined || snapshotGate(o) !== undefined;
 
-/** What the operator must do or wait for first. Undefined: nothing, or no member changes its version. */
+/** What the operator must do or wait for before a member changes its version. Undefined: nothing, or no member changes its version. */
 export const versionGate: (o: Observed) => Verdict | undefined = oncePerObject((o) => {
   const path = pathNow(o);
   return path === undefined ? undefined : gate(o, path);
 });
 
+/** X.Y of a version, or the version itself if the operator does not know that minor. */
 const minor = (version: string): string => minorOf(version) ?? version;
 
+/** Compares the next version with the cluster version, and applies the gate for an upgrade, a downgrade or the same minor. */
 function gate(o: Observed, path: UpgradePath): Verdict | undefined {
   const to = path.path[0] ?? path.from;
   const silent = healthyVoters(o).filter((m) => clusterVersionOf(m) === undefined);
@@ -71,6 +73,7 @@ function gate(o: Observed, path: UpgradePath): Verdict | undefined {
   return isMinorAbove(clusterVersion, to) ? down(o, path, to) : within(o, path, to);
 }
 
+/** Waits until all healthy voters report the cluster version. */
 function versionUnknown(o: Observed, path: UpgradePath, silent: readonly Member[]): Verdict {
   const why = `the cluster version is still unknown${silent.length === 0 ? '' : ` to ${namesOf(silent)}`}`;
   const list = o.cluster.spec.etcd.extraArgs?.['host-whitelist'];
@@ -83,11 +86,13 @@ function versionUnknown(o: Observed, path: UpgradePath, silent: readonly Member[
 const waitFor = (path: UpgradePath, why: string): Held =>
   wait('WaitingForVersion', `${pathInWords(path)}. The next member waits: ${why}.`);
 
+/** The target of an upgrade, and the cluster version before it. */
 interface Upgrade {
   readonly to: string;
   readonly clusterVersion: string;
 }
 
+/** What must happen before members go to a minor above the cluster version. */
 function up(o: Observed, path: UpgradePath, { to, clusterVersion }: Upgrade): Verdict | undefined {
   // The cluster version does not rise while a downgrade is enabled.
   const cancel = cancelFirst(o, path);
@@ -97,7 +102,10 @@ function up(o: Observed, path: UpgradePath, { to, clusterVersion }: Upgrade): Ve
   return isBefore36(to) ? outdatedRecorder(o, path) : provenSnapshots(o, path, minor(to));
 }
 
-/** The controller of histories replaces such a recorder within seconds, but `version` can change together with the operator. */
+/**
+ * Waits while an outdated recorder could crash members before 3.4.31. The history controller replaces it within seconds, but `version` can change
+ * together with the operator.
+ */
 function outdatedRecorder(o: Observed, path: UpgradePath): Verdict | undefined {
   const isAtRisk = o.members.flatMap(versionsOf).some(panicsOnAuthStatus);
   if (!isAtRisk || o.history === undefined || o.history.hasOutdatedRecorder === false) return undefined;
@@ -108,10 +116,7 @@ function outdatedRecorder(o: Observed, path: UpgradePath): Verdict | undefined {
   };
 }
 
-/**
- * The target has the minor of the cluster version. Members that run a newer minor go down: in a downgrade, or back from
- * an unfinished upgrade.
- */
+/** The gate for a target with the minor of the cluster version. Members that run a newer minor go down: in a downgrade, or back from an unfinished upgrade. */
 function within(o: Observed, path: UpgradePath, to: string): Verdict | undefined {
   const above = voters(o).filter((m) => isMinorAbove(runningOf(m) ?? to, to));
   if (above.length === 0) return undefined;
@@ -126,6 +131,7 @@ function within(o: Observed, path: UpgradePath, to: string): Verdict | undefined
   return forgetSnapshots(o, to);
 }
 
+/** What must happen before members go to a minor below the cluster version. Ends with enabling the downgrade in etcd. */
 function down(o: Observed, path: UpgradePath, to: string): Verdict | undefined {
   if (isOrdered(o, to)) return waitFor(path, `etcd is about to lower the cluster version to ${minor(to)}`);
   const leader = leaderOf(o);
@@ -141,14 +147,14 @@ function down(o: Observed, path: UpgradePath, to: string): Verdict | undefined {
   );
 }
 
-/** A downgrade to another version than the next one on the path. */
+/** Cancels an enabled downgrade to another version than the next one on the path. */
 function cancelFirst(o: Observed, { path }: UpgradePath): Verdict | undefined {
   const under = downgradeTo(o);
   if (under === undefined) return undefined;
   return cancelDowngrade(o, `The operator cancels the downgrade to ${under}: the target is now ${path.at(-1) ?? ''}.`);
 }
 
-/** The step goes to a member that reports the downgrade. */
+/** Cancels the enabled downgrade, through a member that reports it. */
 export function cancelDowngrade(o: Observed, message: string, details: { next?: string } = {}): Verdict | undefined {
   const [reporter] = o.members.filter((m) => answerOf(m)?.downgradeTo !== undefined);
   return reporter && act('CancellingDowngrade', message, [{ kind: 'CancelDowngrade', member: reporter.name }], details);
@@ -160,8 +166,8 @@ const runningOf = (m: Member): string | undefined => answerOf(m)?.version ?? m.l
 const isBefore36 = (version: string): boolean => isMinorAbove('3.6.0', version);
 
 /**
- * etcd does not start on data of a newer format. 3.5 does not report its format. False for a member that does not
- * answer: the member has perhaps not heard of the lower cluster version.
+ * Whether the member's storage version allows a start with version `to`. etcd does not start on data of a newer format. 3.5 does not report its format.
+ * False for a member that does not answer: the member has perhaps not heard of the lower cluster version.
  */
 function isStoredAs(m: Member, to: string): boolean {
   const answer = answerOf(m);
@@ -170,6 +176,7 @@ function isStoredAs(m: Member, to: string): boolean {
   return stored === undefined ? isBefore36(to) : !isMinorAbove(stored, to);
 }
 
+/** The storage version of the first member, for messages. */
 const storedAs = ([m]: readonly Member[]): string =>
   (m === undefined ? undefined : answerOf(m)?.storageVersion) ?? 'an unknown version';
 
@@ -187,6 +194,7 @@ function provenSnapshots(o: Observed, path: UpgradePath, next: string): Verdict 
   return actIfAny('RecordingSnapshots', message, noted) ?? writeEntries(o, path, unproven, next);
 }
 
+/** Writes log entries that change no key, so that these members write a raft snapshot. */
 function writeEntries(o: Observed, path: UpgradePath, unproven: readonly Member[], next: string): Verdict {
   const leader = leaderOf(o);
   if (leader === undefined) return waitFor(path, 'the cluster has no leader');
@@ -203,7 +211,10 @@ function writeEntries(o: Observed, path: UpgradePath, unproven: readonly Member[
 /** More entries take longer than a step is allowed to take. */
 const mostEntries = 5_000;
 
-/** A member of 3.5 writes to the log of all members, so earlier raft snapshots prove nothing any more. */
+/**
+ * Invalidates the recorded raft snapshots before a change to a version below 3.6. A member of 3.5 writes to the log of all members, so they prove
+ * nothing any more.
+ */
 function forgetSnapshots(o: Observed, to: string): Verdict | undefined {
   if (!isBefore36(to)) return undefined;
   const proven = o.members.filter((m) => !['none', undefined].includes(m.latch.raftSnapshot));
@@ -217,7 +228,7 @@ function forgetSnapshots(o: Observed, to: string): Verdict | undefined {
 // A snapshot before the version changes: only before the first member changes, and before etcd enables a downgrade.
 // Danger avoided: the change damages the data, and the last snapshot is from last week.
 
-/** What to do or to wait for. Undefined: the snapshot is complete, not wanted, or too late. */
+/** Creates or awaits the snapshot before a version change. Undefined: it is complete, not wanted, or too late. */
 export const snapshotGate: (o: Observed) => Verdict | undefined = oncePerObject((o) => {
   const path = pathNow(o);
   if (path === undefined || !isWanted(o) || hasBegun(o)) return undefined;
@@ -231,11 +242,11 @@ function isWanted({ cluster: { spec } }: Observed): boolean {
   return snapshotBefore === 'Always' || (snapshotBefore === 'IfDestination' && spec.backup?.destination !== undefined);
 }
 
-/** Members with different versions must not wait for a store. */
+/** Whether a downgrade is enabled, or voters differ in version. They must not wait for a store then. */
 const hasBegun = (o: Observed): boolean =>
   downgradeTo(o) !== undefined || new Set(voters(o).flatMap(versionsOf)).size > 1;
 
-/** The rollout was paused after the snapshot, for example. Or the snapshot has failed for good. */
+/** Whether the snapshot has failed for good, or is older than a day, for example because the rollout was paused after it. */
 const isTooOld = ({ now }: Observed, { state, completedAt = now }: VersionSnapshot): boolean =>
   state === 'over' || now - completedAt > dayMs;
 
@@ -264,13 +275,13 @@ function waitForSnapshot(o: Observed, { from, path }: UpgradePath, { name, troub
     : wait('WaitingForBackup', message, { next, action });
 }
 
-/** The name follows from the change. So an operator that stopped and the next one create the same snapshot. */
+/** A name for the snapshot that is derived from the change, so that a restarted operator creates the same one. */
 const versionSnapshotName = ({ name, uid }: ClusterName, change: readonly unknown[]): string =>
   `${name}-before-${hash([uid, ...change]).slice(0, 5)}`;
 
 /**
- * Without an owner: the snapshot outlives its cluster. So it has no label by which another tool would delete it. The destination and the
- * recipients are those of the cluster.
+ * The EtcdSnapshot before a version change. It outlives its cluster, so it has no owner, and no label by which another tool would delete it. The
+ * destination and the recipients are those of the cluster.
  */
 function desiredVersionSnapshot(cluster: ClusterName, name: string): EtcdSnapshot {
   const { labels, annotations } = withInherited(cluster);

@@ -1,4 +1,4 @@
-// What the status of a cluster says about its EtcdUsers. These are only warnings: no EtcdUser stalls a cluster. Pure.
+// Status warnings about the EtcdUsers of a cluster. These are only warnings: no EtcdUser stalls a cluster. Pure.
 import { maxUserBytes } from '../../../../crd/helpers/accounts.ts';
 import { delegatedPrefixes } from '../../../../crd/helpers/access.ts';
 import { seedName } from '../../../../crd/helpers/grants.ts';
@@ -18,25 +18,30 @@ interface Words {
   readonly action: string;
 }
 
+/** All status warnings about EtcdUsers and delegations. */
 export const grantWarnings = (o: Observed): readonly Words[] =>
   [openGateway, keptAccess, refusedStep, unusableSeed, unknownUsers, sharedName, reservedRole, openPrefix].flatMap(
     (check) => check(o) ?? [],
   );
 
+/** Whether an EtcdUser has a user in etcd, or a recorded grant that was not revoked. */
 const hasAccess = ({ isInEtcd, note }: KnownAccount): boolean =>
   isInEtcd || (note !== undefined && note.taken === undefined);
 
+/** `namespace/name` of the EtcdUser, with the UID if the name is unknown. */
 const nameOf = (account: KnownAccount): string =>
   `${account.namespace}/${askerOf(account)?.name ?? account.note?.name ?? account.uid}`;
 
 const namesOf = (accounts: readonly KnownAccount[]): string => listedShortly(accounts.map(nameOf), 2);
 
+/** Whether the EtcdUser should lose its access: it is deleted, or no delegation covers it. */
 function isRevoked({ cluster }: Observed, { asker, namespace }: KnownAccount): boolean {
   if (asker === 'gone') return true;
   if (asker !== 'unknown') return ['NotDelegated', 'OutsideDelegation'].includes(asker.access.refusal?.reason ?? '');
   return namespace !== cluster.metadata?.namespace && delegatedPrefixes(cluster, namespace).length === 0;
 }
 
+/** Warns that EtcdUsers keep their access while the cluster is paused or hibernated. */
 function keptAccess(o: Observed): Words | undefined {
   const all = o.grants !== undefined && (isPaused(o) || isHibernated(o)) ? accountsOf(o).filter(hasAccess) : [];
   if (all.length === 0) return undefined;
@@ -52,6 +57,7 @@ function keptAccess(o: Observed): Words | undefined {
   };
 }
 
+/** Warns that a background step for EtcdUsers was refused. */
 function refusedStep({ grants, earlier }: Observed): Words | undefined {
   const [first] = grants === undefined ? [] : (earlier?.refusedAside ?? []);
   return (
@@ -64,6 +70,7 @@ function refusedStep({ grants, earlier }: Observed): Words | undefined {
   );
 }
 
+/** Warns that the Secret from which passwords of EtcdUsers are derived has no valid seed. */
 function unusableSeed(o: Observed): Words | undefined {
   if (typeof o.grants?.seed !== 'object' || o.grants.seed.isUsable) return undefined;
   const name = seedName(clusterName(o).name);
@@ -74,6 +81,7 @@ function unusableSeed(o: Observed): Words | undefined {
   };
 }
 
+/** Warns of EtcdUsers that the operator cannot list: their deletion would go unnoticed. */
 function unknownUsers(o: Observed): Words | undefined {
   const unknown = accountsOf(o).filter((account) => account.asker === 'unknown' && hasAccess(account));
   if (unknown.length === 0) return undefined;
@@ -87,6 +95,7 @@ function unknownUsers(o: Observed): Words | undefined {
   };
 }
 
+/** Warns that an EtcdUser has the same user name as a user of the spec, or one that somebody else created. */
 function sharedName(o: Observed): Words | undefined {
   const held = namesOfAccounts(o);
   const ofSpec = o.cluster.spec.auth?.users?.find(({ name }) => held.has(name))?.name;
@@ -108,6 +117,7 @@ function sharedName(o: Observed): Words | undefined {
   );
 }
 
+/** Warns of a role in the spec whose name has the prefix that is reserved for EtcdUsers. */
 function reservedRole({ cluster }: Observed): Words | undefined {
   const index = (cluster.spec.auth?.roles ?? []).findIndex(({ name }) => name.startsWith(accountRoles));
   if (index < 0) return undefined;
@@ -118,11 +128,15 @@ function reservedRole({ cluster }: Observed): Words | undefined {
   };
 }
 
-/** The certificate beside a password names no user, so the gateway lets it in. That of a former tenant stays valid. */
+/**
+ * Whether client certificates without a user name exist. EtcdUsers with a password get one, and the gateway accepts it. That of a former tenant stays
+ * valid.
+ */
 const hasNamelessCertificates = (o: Observed): boolean =>
   o.cluster.spec.tls?.client.requireCertificate === true &&
   (o.cluster.status?.tenants !== undefined || accountsOf(o).some(({ login }) => login === 'Password'));
 
+/** Warns that the user `server` has roles, which the JSON gateway of etcd lends to unauthenticated calls. */
 function openGateway(o: Observed): Words | undefined {
   const users = o.cluster.spec.auth?.users ?? [];
   const index = users.findIndex(({ name, roles = [] }) => name === 'server' && roles.length > 0);
@@ -135,9 +149,10 @@ function openGateway(o: Observed): Words | undefined {
   };
 }
 
-/** After a name of a namespace, each sign of such names can belong to a longer one. */
+/** Matches a key prefix without a trailing separator. After `{namespace}`, any character of namespace names can belong to a longer name. */
 const hasNoEnd = /(?:[\p{L}\p{N}]|\{namespace\}[-a-z0-9]*)$/u;
 
+/** Warns of a delegated prefix without a trailing separator: /shop also matches /shopping/. */
 function openPrefix({ cluster }: Observed): Words | undefined {
   const delegations = cluster.spec.auth?.delegations ?? [];
   const index = delegations.findIndex(({ prefix }) => hasNoEnd.test(prefix));

@@ -1,4 +1,4 @@
-// What the status says about passwords: always with the user and the Secret. Pure.
+// Status warnings about passwords. Each names the user and the Secret. Pure.
 import { isSecretKey, isSecretName } from '../../../../crd/schema/patterns.ts';
 import { longestPassword } from '../../../../values/password.ts';
 import { quoted, withFullStop } from '../../../../values/sentence.ts';
@@ -14,7 +14,7 @@ interface Words<Reason> {
   readonly action: string;
 }
 
-/** One for each user who does not get the password that the spec names. */
+/** One warning for each user who does not get the password that the spec names. */
 export function unusablePasswords(o: Observed): readonly Words<'PasswordMissing'>[] {
   if (o.auth === undefined) return [];
   const notes = notesOf(o);
@@ -43,13 +43,14 @@ function causeOf(o: Observed, login: Login, fault: PasswordFault): string {
   }[fault];
 }
 
+/** The message if etcd has refused this version of the password. */
 function refused(o: Observed, login: Login): string | undefined {
   const refusal = refusalOf(o, login);
   if (refusal === undefined || notedVersion(notesOf(o), login.user) === refusal.version) return undefined;
   return `etcd refuses ${placeOf(login)}: ${withFullStop(refusal.words)}`;
 }
 
-/** A command has only names that Kubernetes allows, so a shell reads them as text. */
+/** Tells the user how to fix the password. A command has only names that Kubernetes allows, so a shell reads them as text. */
 function actionFor(o: Observed, login: Login, fault: PasswordFault | undefined): string {
   const { name, key } = login.secret;
   if (!isSecretName(name) || !isSecretKey(key))
@@ -60,13 +61,14 @@ function actionFor(o: Observed, login: Login, fault: PasswordFault | undefined):
     : `${write}: ${patch(o, login)}. Or correct ${fieldOf(login)}.`;
 }
 
+/** The field of the spec that names the password Secret of this user. */
 const fieldOf = ({ user }: Login): string =>
   user === 'root' ? 'spec.auth.rootPasswordSecret' : `passwordSecret of the user ${quoted(user)} in spec.auth.users`;
 
 const patch = (o: Observed, { secret: { name, key } }: Login): string =>
   kubectl(o, `patch secret ${name} -p '{"stringData":{"${key}":"PASSWORD"}}'`);
 
-/** One for each user whose password is set, and ends with a line break in its Secret. */
+/** One warning for each user whose password is set, and ends with a line break in its Secret. */
 export function lineBreaks(o: Observed): readonly Words<'PasswordLineBreak'>[] {
   const notes = notesOf(o);
   const isSet = ({ user, secret }: Login) => notedVersion(notes, user) === o.auth?.passwords[nameOfPassword(secret)];

@@ -1,4 +1,4 @@
-// What the status says when a spec ends both the delegations and authentication. Pure.
+// Status messages for a spec that removes the delegations and also disables authentication. Pure.
 // Danger avoided: without authentication, the certificate of a tenant opens the keys of all others.
 import { listedShortly } from '../../../../values/sentence.ts';
 import { isAuthOn } from '../../assess/auth/auth.ts';
@@ -9,7 +9,7 @@ import { wait, type Held } from '../rule.ts';
 const replaceCA =
   'Replace the CA with an EtcdOperation of type RotateCertificates. Until that is complete, keep spec.auth.enabled true.';
 
-/** The rule `grants` removes them, because no delegation is left. */
+/** Keeps authentication on while EtcdUsers of other namespaces have users in etcd. The rule `grants` removes them, because no delegation is left. */
 export function waitForTenants(o: Observed): Held | undefined {
   const namespaces = namespacesOfTenants(o);
   if (namespaces.length === 0) return undefined;
@@ -23,7 +23,10 @@ export function waitForTenants(o: Observed): Held | undefined {
   );
 }
 
-/** Where clients need no certificate, everybody has all rights. */
+/**
+ * Warns that certificates of former tenants open all keys while authentication is off. Not where clients need no certificate: there everybody has all
+ * rights.
+ */
 export function formerTenants(o: Observed) {
   const { spec, status } = o.cluster;
   const needsCertificate = spec.tls?.client.mode === 'Require' && spec.tls.client.requireCertificate;

@@ -1,4 +1,4 @@
-// How a cluster continues with the data on the volumes of its members, as a new etcd cluster. Pure.
+// Recovery from the volumes of surviving members: their data continues as a new etcd cluster. Pure.
 import { candidates } from '../../../../crd/helpers/recovery.ts';
 import type { Restore } from '../../../../crd/schema/restore.ts';
 import { mostQuota, roundedUp } from '../../../../etcd/arguments.ts';
@@ -20,7 +20,7 @@ import { versionOfData, versionToRecover } from './recovery-version.ts';
 import { unknownImage, waitForCertificates } from './restore.ts';
 import { act, type Verdict } from '../rule.ts';
 
-/** Whose data the cluster can continue with. Data in doubt is the last choice. */
+/** The members and retained PVCs whose data the cluster can recover from. Suspect data is the last choice. */
 function sourcesOf(o: Observed, decision: Decision): readonly Source[] {
   const names = candidates(dataLeft(o), decision);
   const found = [...o.members.map(sourceOf), ...o.retained].filter(({ name }) => names.includes(name));
@@ -34,7 +34,10 @@ type Source = Pick<Retained, 'name' | 'latch' | 'capacity'> & { readonly dbSize?
 const sourceOf = (m: Member): Source =>
   withoutUndefined<Source>({ name: m.name, latch: m.latch, capacity: m.claim?.capacity, dbSize: answerOf(m)?.dbSize });
 
-/** The status says this before anything ends. From then on, there is no way back. `restore`: asks for the newest moment, which the members have. */
+/**
+ * Begins a new etcd cluster from the survivors' data. The status records this before anything is stopped; from then on, it cannot be undone. `restore`:
+ * a restore to the newest point in time, which only the members have.
+ */
 export function continueWithData(o: Observed, clusterID: string, decision: Decision, restore?: Restore): Verdict {
   const impact = 'The cluster does not continue with the data that is left';
   if (o.restore?.program === undefined) return unknownImage(impact, []);
@@ -61,7 +64,7 @@ export function continueWithData(o: Observed, clusterID: string, decision: Decis
   ]);
 }
 
-/** The new volume is never smaller than an old one. It has the copy of the database, a snapshot of the copy, and the new database at once. */
+/** The size of the new volume, never smaller than an old one. It holds the copy of the database, a snapshot of the copy, and the new database at once. */
 function roomFor({ cluster: { spec } }: Observed, survivors: readonly Source[]): string {
   const { size } = spec.storage;
   const wanted = wholeQuantity(size) ?? 0;

@@ -1,4 +1,4 @@
-// A restore in place to the newest moment of the cluster's own history. The history was read while the old members could still accept writes.
+// A restore in place to the newest point in time of the cluster's own history. The history was read while the old members could still accept writes.
 // Danger avoided: the writes between that read and the end of the old members are lost. Pure.
 import type { RestoreStatus } from '../../../../crd/schema/etcdcluster.ts';
 import { availability, noticeMs } from '../../../../crd/helpers/recovery.ts';
@@ -11,11 +11,14 @@ import { presumedVoters } from '../../assess/members.ts';
 import { dataLeft } from '../../assess/survivor.ts';
 import type { Observed } from '../../observed/observed.ts';
 
-/** The data of any other moment or history is final. */
+/** Whether the restore targets the newest point of this cluster's own history. The data of any other recovery target or history is final. */
 export const isOwnNewest = (o: Observed, { bootstrap }: RestoreStatus, reached: ReachedStatus): boolean =>
   bootstrap.restore?.target === 'Newest' && reached.clusterID === o.cluster.status?.clusterID;
 
-/** No store has the very last write, but the volumes of a quorum have it. With the alarm CORRUPT, etcd accepts none. */
+/**
+ * Whether the old members can still commit writes. No store then has the very last write, but the volumes of a quorum do. With the alarm CORRUPT, etcd
+ * accepts none.
+ */
 export function possiblyAcceptsWrites(o: Observed): boolean {
   const hasQuorum = o.membership.known || availability(o.cluster.status)?.status === 'Unknown';
   return hasQuorum && !isRaised(o, 'CORRUPT') && dataLeft(o).survivors.length >= quorum(presumedVoters(o).length);

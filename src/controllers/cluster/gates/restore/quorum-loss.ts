@@ -23,9 +23,13 @@ import { isDoubted } from '../../observed/latch.ts';
 import type { Observed } from '../../observed/observed.ts';
 import type { Task } from '../../observed/operation.ts';
 
+/** The decision to recover from a quorum loss: from which survivor, without which members, and by which EtcdOperation, if any. */
 export type Decision = RecoveryAsked & OperationNote;
 
-/** A person decides with an EtcdOperation: the last one that can begin. The spec decides only where all other members are lost for good. */
+/**
+ * The decision to recover quorum, if there is one. A person decides with an EtcdOperation: the last one that can begin. The spec decides only where all
+ * other members are lost for good.
+ */
 export function decisionOf(o: Observed): Decision | undefined {
   const task = acceptedTasks(o, 'RecoverQuorum').findLast((each) => canBegin(o, each));
   if (task === undefined) return isDue(o) ? {} : undefined;
@@ -33,6 +37,7 @@ export function decisionOf(o: Observed): Decision | undefined {
   return { ...noteFor(task), survivor, givenUp };
 }
 
+/** Whether a RecoverQuorum operation is valid for this etcd cluster, this outage and the present survivors. */
 function canBegin(o: Observed, { spec, acceptedAt = o.now }: Task): boolean {
   const { status } = o.cluster;
   if (spec.clusterID !== status?.clusterID || isLaterOutage(status, acceptedAt)) return false;
@@ -47,7 +52,7 @@ function sinceOf(o: Observed, left: DataLeft): number {
   return same(reported, left.survivors) && !hasNewWrites(o) ? milliseconds(sinceTime) : o.now;
 }
 
-/** When the spec decides. Undefined: never. */
+/** When `spec.recovery.quorumLoss` starts a recovery by itself. Undefined: never. */
 export function dueAt(o: Observed): number | undefined {
   const { spec, status } = o.cluster;
   const { quorumLoss } = spec.recovery;
@@ -59,11 +64,11 @@ export function dueAt(o: Observed): number | undefined {
 
 const isForPerson = (o: Observed): boolean => isOnlyLearnerLeft(o) || isLeaderless(o) || isDataInDoubt(o);
 
-/** The right data can be in a shorter log than the wrong data. */
+/** Whether the data of a survivor is possibly corrupt. The right data can be in a shorter log than the wrong data. */
 const isDataInDoubt = (o: Observed): boolean =>
   o.members.some(({ name, latch }) => isDoubted(latch) && dataLeft(o).survivors.includes(name));
 
-/** The learner has perhaps copied only a part of the data. So a person decides. */
+/** Whether no survivor is a voter. A learner has perhaps received only a part of the data, so a person decides. */
 function isOnlyLearnerLeft(o: Observed): boolean {
   const { survivors } = dataLeft(o);
   return survivors.length > 0 && !presumedVoters(o).some(({ name }) => survivors.includes(name));
@@ -71,7 +76,7 @@ function isOnlyLearnerLeft(o: Observed): boolean {
 
 const isDue = (o: Observed): boolean => o.now >= (dueAt(o) ?? Infinity);
 
-/** Where no member has data, a snapshot is all that is left. */
+/** Whether the policy Snapshot restores the last snapshot now: no member has data, so that is all that is left. */
 export function isSnapshotDue(o: Observed): boolean {
   if (o.cluster.spec.recovery.quorumLoss?.policy !== 'Snapshot' || !isDue(o)) return false;
   const { survivors, away, lost } = dataLeft(o);
@@ -84,17 +89,18 @@ export function newestPVC(o: Observed): string | undefined {
   return isLastResortOld ? dataLeft(o).oldPVC : undefined;
 }
 
+/** The restore of the last snapshot, for a cluster without surviving data. Undefined if there is none. */
 export const lastSnapshot = ({ restore }: Observed): Restore | undefined =>
   restore?.lastResort === 'None' ? undefined : restore?.lastResort;
 
-/** The command with which the cluster goes back to its last snapshot. */
+/** The command that restores the cluster's last snapshot. */
 export function restoreCommand(o: Observed): string | undefined {
   const [restore, clusterID] = [lastSnapshot(o), o.cluster.status?.clusterID];
   if (restore === undefined || clusterID === undefined) return undefined;
   return createOperation(o, { type: 'Restore', clusterID, restore });
 }
 
-/** The command with which the cluster continues. Undefined where none helps. */
+/** The command that creates a RecoverQuorum operation. Undefined where none helps. */
 export function recoverCommand(o: Observed, left: DataLeft, asked: RecoveryAsked = {}): string | undefined {
   const clusterID = o.cluster.status?.clusterID;
   if (clusterID === undefined || whyNotRecovered(left, asked) !== undefined) return undefined;
@@ -103,6 +109,7 @@ export function recoverCommand(o: Observed, left: DataLeft, asked: RecoveryAsked
   return createOperation(o, { type: 'RecoverQuorum', clusterID, ...named });
 }
 
+/** Formats a shell command that creates an EtcdOperation for this cluster. */
 function createOperation(o: Observed, spec: Partial<EtcdOperationSpec>): string {
   const { name, namespace } = clusterName(o);
   const operation = {

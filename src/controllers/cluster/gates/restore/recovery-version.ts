@@ -1,4 +1,4 @@
-// With which etcd a cluster continues after a loss of quorum. Early patches of 3.4 cannot skip revisions, so a later patch recovers their data.
+// The etcd version for a recovery from quorum loss. Early patches of 3.4 cannot bump the revision, so a later patch recovers their data.
 // Dangers avoided: clients that watch keys miss changes, or the cluster stays down for an image that nobody has asked for. Pure.
 import { canJump } from '../../../../etcd/restore.ts';
 import { olderFirst } from '../../../../etcd/upgrade-path.ts';
@@ -14,14 +14,17 @@ import type { Bootstrap } from '../../steps/cluster.ts';
 import { restorePodInput } from './restore.ts';
 import { act, actIfAny, wait, type Verdict } from '../rule.ts';
 
-/** During a change of the version, the newest etcd reads the data of each member. */
+/** The newest etcd version among the sources: during a version change, it reads the data of each member. */
 export const versionOfData = (sources: readonly { readonly latch: Latch }[]): string | undefined =>
   sources
     .flatMap(({ latch }) => latch.version ?? [])
     .toSorted(olderFirst)
     .at(-1);
 
-/** `own`: the version of the data. Who pins an image by its digest gets no other one. */
+/**
+ * The version that runs the recovery: `own`, that of the data, or a later patch that can bump the revision. An image pinned by its digest is never
+ * exchanged.
+ */
 export function versionToRecover({ cluster: { spec } }: Observed, own: string): string {
   const minor = minorOf(own);
   if (minor === undefined || canJump(own)) return own;
@@ -29,7 +32,7 @@ export function versionToRecover({ cluster: { spec } }: Observed, own: string): 
   return spec.image.digest === undefined ? minors[minor].newest : own;
 }
 
-/** Until the PVC of the first member has its data, the version follows the spec and the registry. Undefined: nothing to do or to say. */
+/** Adjusts the recovery version to the spec and the registry, until the PVC of the first member has its data. Undefined: nothing to do or to report. */
 export function followVersion(o: Observed, record: Bootstrap, m: Member): Verdict | undefined {
   const own = versionOfData(o.retained.filter(({ name }) => record.survivors?.includes(name) === true));
   const isEarly = own !== undefined && !canJump(own) && minorOf(own) === minorOf(record.version);
@@ -39,9 +42,10 @@ export function followVersion(o: Observed, record: Bootstrap, m: Member): Verdic
   return (isOpen ? chooseAgain(o, record, m, own) : undefined) ?? noteVersion(o, record, m, own);
 }
 
-/** A kubelet tries about four times meanwhile. */
+/** How long a recovery waits for the image of the later patch. A kubelet tries about four times meanwhile. */
 const patienceMs = 120_000;
 
+/** Follows a changed spec, or falls back to the version of the data if the image is refused or cannot be pulled. */
 function chooseAgain(o: Observed, record: Bootstrap, m: Member, own: string): Verdict | undefined {
   const wanted = versionToRecover(o, own);
   if (wanted !== record.version) return goOnWith(record, wanted, 'The spec has changed.');
@@ -60,7 +64,7 @@ function chooseAgain(o: Observed, record: Bootstrap, m: Member, own: string): Ve
   });
 }
 
-/** Not for the Pod of an earlier spec: the next one can have another image, or other pull Secrets. */
+/** Since when the restore Pod cannot pull its etcd image. Not for the Pod of an earlier spec: the next one can have another image, or other pull Secrets. */
 function lacksImageSince(o: Observed, record: Bootstrap, m: Member): number | undefined {
   const [pod, input] = [m.restorePod, restorePodInput(o, record, m)];
   if (pod?.lacksEtcdImage !== true || pod.deleting || input === undefined) return undefined;
@@ -72,7 +76,10 @@ const goOnWith = (record: Bootstrap, version: string, why: string): Verdict =>
     { kind: 'RecordBootstrap', bootstrap: { ...record, version } },
   ]);
 
-/** All patches of a minor run on the same data. So the member starts with the one that the spec names, and no rollout follows the outage. */
+/**
+ * Records on the PVC with which version the recovered member starts. All patches of a minor run on the same data. So the member starts with the one that
+ * the spec names, and no rollout follows the outage.
+ */
 function noteVersion({ cluster: { spec } }: Observed, record: Bootstrap, m: Member, own: string): Verdict | undefined {
   const { version: named = record.version } = spec;
   const version = record.version !== own && minorOf(named) === minorOf(own) ? named : record.version;

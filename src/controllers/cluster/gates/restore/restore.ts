@@ -28,32 +28,32 @@ import { kubectl } from '../commands.ts';
 import { act, actIfAny, stalled, wait, waitUntil, type Held, type Lacks, type Verdict } from '../rule.ts';
 import { whyPodsStay } from '../terminating.ts';
 
-/** What a restore is for. */
+/** What a restore is for: its bootstrap record, and the texts and needs for its verdicts. */
 export interface Purpose {
   /** How the restored member starts. */
   readonly record: Bootstrap;
-  /** What is so while the restore fails. */
+  /** The impact while the restore fails, for status messages. */
   readonly impact: string;
   /** What follows a good restore. */
   readonly next: string;
-  /** How the user names another snapshot. */
+  /** Advice on how to name another snapshot. */
   readonly correct: string;
   /** What other rules wait for meanwhile. */
   readonly lacks: Lacks;
 }
 
-/** What a Pod does beside the members. */
+/** The job of a restore Pod, which runs beside the members: its messages, its Pod, and how its result is recorded. */
 export interface Work {
   readonly doing: string;
   readonly done: string;
   readonly isDone: (m: Member) => boolean;
   /** Undefined while the operator does not know where the data is, or its own image. */
   readonly podFor: (m: Member) => Pod | undefined;
-  /** What the Pod has done, for the PVC. */
+  /** The result of the Pod, as a latch for the PVC. */
   readonly notes: (pod: RestorePodFacts) => Latch;
 }
 
-/** Undefined when the PVC has the data, and the Pod that restored it is deleted. */
+/** Restores the data to the member's PVC with a restore Pod. Undefined when the PVC has the data, and the Pod that restored it is deleted. */
 export const restoreData = (o: Observed, purpose: Purpose, m: Member): Verdict | undefined =>
   doWork(o, purpose, m, {
     doing: withJumpWarning(`The PVC ${m.name} gets ${dataIn(purpose.record)}.`, purpose.record),
@@ -74,13 +74,16 @@ export const restoreData = (o: Observed, purpose: Purpose, m: Member): Verdict |
     }),
   });
 
-/** The operator creates the PVC only when the EtcdSnapshot exists. So a younger one has only the name of the one whose data the PVC gets. */
+/**
+ * Whether the EtcdSnapshot was recreated after the PVC. The operator creates the PVC only when the EtcdSnapshot exists, so a younger one only shares the
+ * name of the one whose data the PVC gets.
+ */
 export const isOfDeletedSnapshot = ({ restore }: Observed, m: Member | undefined): boolean =>
   isMadeSince(restore?.snapshotCreatedAt ?? -Infinity, m?.claim?.createdAt ?? Infinity);
 
 export const snapshotRecreated = 'The EtcdSnapshot was deleted and created again, so the restore begins again.';
 
-/** Undefined when the work is done, and its Pod is deleted. */
+/** Creates, monitors and finally deletes the Pod of a job. Undefined when the job is done, and its Pod is deleted. */
 export function doWork(o: Observed, purpose: Purpose, m: Member, work: Work): Verdict | undefined {
   const { restorePod: pod } = m;
   if (work.isDone(m)) return pod === undefined ? undefined : deleteWorker(purpose, m);
@@ -92,7 +95,7 @@ export function doWork(o: Observed, purpose: Purpose, m: Member, work: Work): Ve
     : withLastError(m, wanted, createPod(purpose, m, wanted, work));
 }
 
-/** While the same work is tried again, the cause of its last failure is probably still there. */
+/** Adds the last failure to the verdict while the same job is retried: its cause is probably still there. */
 function withLastError(m: Member, wanted: Pod | undefined, verdict: Verdict | undefined): Verdict | undefined {
   const { failedRestore, restorePod: { state = 'working', deleting = false } = {} } = m;
   if (verdict === undefined || failedRestore === undefined || (state !== 'working' && !deleting)) return verdict;
@@ -101,6 +104,7 @@ function withLastError(m: Member, wanted: Pod | undefined, verdict: Verdict | un
 
 const hashOf = (pod: Pod | undefined): string | undefined => pod?.metadata?.annotations?.[annotations.podHash];
 
+/** The verdict for an existing restore Pod: record its result, replace it, retry, or wait. */
 function watch(
   o: Observed,
   purpose: Purpose,
@@ -121,7 +125,7 @@ function watch(
   return pod.state === 'failed' ? tryAgain(o, purpose, m, pod) : working(o, purpose, m, { ...pod, doing: work.doing });
 }
 
-/** Without the wanted Pod, the earlier one goes on. */
+/** Whether the restore Pod must be replaced by the wanted one. If that is unknown, the existing one goes on. */
 function isOutdated({ now }: Observed, pod: RestorePodFacts, wanted: Pod | undefined): boolean {
   if (wanted === undefined) return false;
   const isOtherWork = hashOf(wanted) !== pod.podHash;
@@ -129,6 +133,7 @@ function isOutdated({ now }: Observed, pod: RestorePodFacts, wanted: Pod | undef
 }
 
 const isRecovery = ({ record }: Purpose): boolean => record.survivors !== undefined;
+/** The status reason while the restore or recovery is in progress. */
 const reasonOf = (purpose: Purpose): Reason => (isRecovery(purpose) ? 'RecoveringQuorum' : 'RestoringSnapshot');
 export const dataIn = ({ survivors, restore }: Bootstrap): string =>
   survivors === undefined ? dataAskedBy(restore) : 'the data that was left';
@@ -138,7 +143,7 @@ function deleteWorker(purpose: Purpose, m: Member): Verdict {
   return actIfAny(reasonOf(purpose), message, deleteRestorePod(m)) ?? waitForData(purpose, message);
 }
 
-/** Undefined while the operator does not know where the data is, or its own image. */
+/** All that the restore Pod of the member is built from. Undefined while the operator does not know where the data is, or its own image. */
 export function restorePodInput(o: Observed, record: Bootstrap, m: Member): RestorePodInput | undefined {
   const { location, program } = o.restore ?? {};
   const { restore, token, version } = record;
@@ -155,7 +160,10 @@ export function restorePodInput(o: Observed, record: Bootstrap, m: Member): Rest
   return location && restore && { ...input, restore, location, terms: termsOf(o) };
 }
 
-/** The spec asks for a restore in place only where no member has data. */
+/**
+ * The terms of a restore in place: when its EtcdOperation was created, or `orLess` without one. The spec asks for such a restore only where no member
+ * has data.
+ */
 function termsOf({ cluster, restoreAsked }: Observed): { readonly orLess?: true; readonly askedTime?: string } {
   const { restore } = cluster.status ?? {};
   if (restore === undefined) return {};
@@ -163,23 +171,26 @@ function termsOf({ cluster, restoreAsked }: Observed): { readonly orLess?: true;
   return restoreAsked === undefined ? {} : { askedTime: rfc3339(restoreAsked.createdAt) };
 }
 
+/** A wait while the restore is in progress. */
 export const waitForData = (purpose: Purpose, message: string): Held =>
   wait(reasonOf(purpose), message, { next: purpose.next, lacks: purpose.lacks });
 
 type Details = Pick<Held, 'next' | 'action'>;
 
+/** A wait for a restore that cannot go on; a stall if the reason needs a person. */
 function cannotRestore({ impact, lacks }: Purpose, reason: Reason, why: string, details: Details): Held {
   const hold = natureOf(reason) === 'person' ? stalled : wait;
   return hold(reason, `${impact}: ${why}.`, { ...details, lacks });
 }
 
-/** Why the operator cannot begin. */
+/** Why the restore cannot begin: the snapshot or the operator's own image is unknown. */
 export function whatIsMissing(o: Observed, purpose: Purpose): Held | undefined {
   const { restore: source = {} } = o;
   if (source.location === undefined && !isRecovery(purpose)) return noSnapshot(o, purpose, source);
   return source.program === undefined ? unknownImage(purpose.impact, purpose.lacks) : undefined;
 }
 
+/** Why the operator does not know where the snapshot is: it is restricted, ambiguous, missing or incomplete. */
 function noSnapshot(o: Observed, purpose: Purpose, { unclear, awaited, restricted }: RestoreSource): Held {
   if (restricted !== undefined)
     return cannotRestore(purpose, 'DestinationRestricted', restricted, { action: liftRestriction });
@@ -197,7 +208,7 @@ const liftRestriction = 'Delete the EtcdOperation, or set spec.backup.restrictDe
 const withoutObject = ({ correct }: Purpose): string =>
   `${correct} To restore a snapshot without its EtcdSnapshot, set \`source\` to Location.`;
 
-/** Only time tells a wrong name from an object that is still to be created. */
+/** Waits briefly for a missing snapshot, then reports it as not found: only time tells a wrong name from an object that is still to be created. */
 function notThere(o: Observed, purpose: Purpose): Held {
   const { snapshotName, scheduleName = '' } = purpose.record.restore ?? {};
   const missing =
@@ -226,7 +237,7 @@ function notComplete(o: Observed, purpose: Purpose, { object, clusterName: saved
     : wait('WaitingForSource', message, details);
 }
 
-/** The agents run in the image of the operator. */
+/** Stalls because the operator does not know its own image, in which the agents run. */
 export const unknownImage = (impact: string, lacks: Lacks): Held =>
   stalled('UnknownImage', `${impact}: the operator does not know its own image, and cannot restore data.`, {
     action:
@@ -235,8 +246,8 @@ export const unknownImage = (impact: string, lacks: Lacks): Held =>
   });
 
 /**
- * Without them, the new member gets no Pod. A member without TLS is no way out: with users in its data, the operator has no access. So the old
- * members end only after this.
+ * Waits for the certificates of the new member, without which it gets no Pod. A member without TLS is no alternative: with users in its data, the
+ * operator has no access. So the old members are stopped only after this.
  */
 export const waitForCertificates = (o: Observed, tls: MemberTLS, impact: string): Held | undefined =>
   hasCertificates(o, tls)
@@ -249,9 +260,10 @@ export const waitForCertificates = (o: Observed, tls: MemberTLS, impact: string)
 const createPod = (purpose: Purpose, { name }: Member, pod: Pod, { doing }: Work): Verdict =>
   act(reasonOf(purpose), doing, [{ kind: 'CreateRestorePod', member: name, pod }]);
 
-/** The Pod stays for this time, so that users can read its logs. */
+/** How long a failed restore Pod stays, so that users can read its logs. */
 const pauseMs = 60_000;
 
+/** Reports the failure, and deletes the failed Pod after `restoreRetryDelayMs`. */
 function tryAgain(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts): Verdict | undefined {
   const until = (pod.endedAt ?? pod.createdAt) + pauseMs;
   if (o.now < until) return waitUntil(until, failed(o, purpose, m, pod));
@@ -268,7 +280,7 @@ const failed = (o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts):
     action: `${[whatToFix(o, pod.reason, purpose.record), purpose.correct].join(' ').trim()} For details run ${kubectl(o, `describe pod ${m.name}-restore`)}.`,
   });
 
-/** Without the last full stop. */
+/** The Pod's message, without the last full stop. */
 const whyFailed = ({ message }: RestorePodFacts): string => message.replace(/[\s.]+$/, '');
 
 function whatToFix(o: Observed, reason: Reason | undefined, { restore }: Bootstrap): string {
@@ -280,9 +292,11 @@ function whatToFix(o: Observed, reason: Reason | undefined, { restore }: Bootstr
   return `Fix what the message names. ${isOfStore && restore?.source !== 'Location' ? adviceOnEdit(o) : ''}`.trim();
 }
 
+/** Tells whether editing `destination` in the EtcdSnapshot can fix a store error. */
 const adviceOnEdit = ({ restore: { restricted } = {} }: Observed): string =>
   restricted === undefined ? editAdvice : `The operator ignores \`destination\` in the EtcdSnapshot: ${restricted}.`;
 
+/** The wait for an unfinished restore Pod, with the reason if it does not start or its node is down. */
 function working(o: Observed, purpose: Purpose, m: Member, pod: RestorePodFacts & Pick<Work, 'doing'>): Held {
   const { node = '' } = pod;
   if (o.nodes[node]?.ready === false) {

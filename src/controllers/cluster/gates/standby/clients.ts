@@ -1,4 +1,4 @@
-// The steps that bring the clients of the source to the members, after the takeover. Pure.
+// The steps that move the clients of the source to the members, after the takeover. Pure.
 import { replacementNote } from '../../../../crd/helpers/replacement.ts';
 import { labels } from '../../../../crd/labels.ts';
 import { same } from '../../../../values/same.ts';
@@ -15,7 +15,10 @@ import type { Step } from '../../steps/step.ts';
 import type { MoveService } from '../../steps/standby/switch.ts';
 import { whyUnfit } from './source-objects.ts';
 
-/** The rule `roles` would first ask each member for its connections. The feeder has just compared all of them. */
+/**
+ * Labels the running members as voters and opens their readiness gates. The rule `roles` would first ask each member for its connections, but the feeder
+ * has just compared all of them.
+ */
 export const letClientsIn = (o: Observed): readonly Step[] =>
   copyMembers(o).flatMap(({ name: member, pod }): Step[] => {
     if (pod === undefined || pod.deleting || pod.container.state !== 'running') return [];
@@ -27,12 +30,16 @@ export const letClientsIn = (o: Observed): readonly Step[] =>
     ];
   });
 
-/** Without the UID of the cluster: an EtcdCluster that is created again has another one, and has no `standby` that could mend the selector. */
+/**
+ * The selector that points a Service of the source at the voters. It omits the cluster's UID: a recreated EtcdCluster has another one, and no `standby`
+ * that could mend the selector.
+ */
 export function movedSelector(cluster: ClusterName): Readonly<Record<string, string>> {
   const { [labels.clusterUID]: _, ...lasting } = memberSelector(cluster);
   return { ...lasting, [labels.role]: 'voter' };
 }
 
+/** The steps that point the eligible Services of the source at the members. */
 export function moveServices(o: Observed, how: MoveService['how'] = 'Usual'): readonly Step[] {
   const wanted = movedSelector(clusterName(o));
   const fit = (o.old?.services ?? []).filter((service) => whyUnfit(o, service) === undefined);
@@ -49,7 +56,7 @@ export function moveServices(o: Observed, how: MoveService['how'] = 'Usual'): re
 export const notedPods = ({ old }: Observed, { pods = [] }: SwitchStatus): readonly OldPod[] =>
   (old?.pods ?? []).filter(({ uid }) => pods.some((noted) => noted.uid === uid));
 
-/** Open connections stay at the old members until these end. */
+/** The steps that mark the source as replaced and delete its Pods. Open connections stay at the source members until these end. */
 export const stopSource = (o: Observed, note: SwitchStatus): readonly Step[] => [
   ...noteReplaced(o),
   ...deleteOldPods(o, notedPods(o, note)),
@@ -66,7 +73,7 @@ const deleteOldPods = (o: Observed, pods: readonly OldPod[], how: { readonly dry
     .filter((pod) => !pod.deleting && canBeDeleted(o, pod))
     .map(({ name, uid }): Step => ({ kind: 'DeleteOldPod', name, uid, ...how }));
 
-/** Before its Pods go: without them, the operator of the source cannot see the fence. */
+/** Annotates the source EtcdCluster as replaced. This comes before its Pods go: without them, the operator of the source cannot see the fence. */
 function noteReplaced(o: Observed): readonly Step[] {
   const source = o.old?.cluster;
   // Anybody can run an etcd that claims to be a cluster of another namespace. So there, a person sets the annotation.
@@ -74,11 +81,15 @@ function noteReplaced(o: Observed): readonly Step[] {
   return [{ kind: 'NoteReplaced', name: source.name, uid: source.uid, note: noteForSource(o) }];
 }
 
+/** The value of the annotation that tells the source which cluster has replaced it. */
 export function noteForSource(o: Observed): string {
   const sourceID = o.cluster.status?.standby?.sourceClusterID ?? '';
   return replacementNote(sourceID, { clusterID: latchedClusterID(o) ?? '', name: clusterName(o).name });
 }
 
-/** Also by the Pods themselves: DNS can forget the name of a Pod that is not ready, and the feeder then misses it. */
+/**
+ * Whether no source member answers the feeder, and all recorded Pods are terminating or gone. The Pods count too: DNS can forget the name of a Pod that
+ * is not ready, and the feeder then misses it.
+ */
 export const isSourceSilent = (o: Observed, note: SwitchStatus): boolean =>
   o.standby?.state?.answering?.length === 0 && notedPods(o, note).every(({ deleting }) => deleting);

@@ -1,4 +1,4 @@
-// Keeps one feeder for a copy: its Secret, its Service and its Pod. Pure.
+// Keeps one feeder for a standby: its Secret, its Service and its Pod. Pure.
 // Danger avoided: two feeders with the same number lead with the same term, and mix their entries.
 import { feederPort, type FeederState } from '../../../../agent/protocol/feed-task.ts';
 import { panicsOnAuthStatus } from '../../../../etcd/rpc-versions.ts';
@@ -22,7 +22,7 @@ import { kubectl } from '../commands.ts';
 import { unknownImage } from '../restore/restore.ts';
 import { act, actIfAny, stalled, wait, type Verdict } from '../rule.ts';
 
-/** Undefined if a feeder answers, or if none is needed and none exists. */
+/** Creates, replaces or removes the feeder. Undefined if a feeder answers, or if none is needed and none exists. */
 export function keepFeeder(o: Observed): Verdict | undefined {
   const { standby } = o;
   if (standby === undefined) return undefined;
@@ -30,7 +30,7 @@ export function keepFeeder(o: Observed): Verdict | undefined {
   return keepSecret(o, standby) ?? keepPod(o, standby) ?? keepService(o, standby) ?? waitForAnswer(o, standby);
 }
 
-/** After the takeover, the feeder watches the source until the switch is complete. */
+/** Whether a feeder must run. After the takeover, the feeder watches the source until the switch is complete. */
 export function needsFeeder(o: Observed): boolean {
   const { spec, status } = o.cluster;
   if (spec.standby === undefined) return (o.standby?.pods ?? []).length > 0 && isOpen(status?.switch);
@@ -46,7 +46,7 @@ const serviceOf = (o: Observed): Service | undefined => o.services.find(({ metad
 export const deleteFeeder = ({ name, uid, deleting }: FeederPod): Step[] =>
   deleting ? [] : [{ kind: 'DeleteFeeder', name, uid }];
 
-/** What is left of the feeder. */
+/** The steps that delete what is left of the feeder: Pods, Service and Secret. */
 export function feederRemains(o: Observed, { pods, secret }: StandbyFacts): readonly Step[] {
   const { uid, ownerReferences = [] } = serviceOf(o)?.metadata ?? {};
   const isOurs = uid !== undefined && ownerReferences.some((owner) => owner.uid === clusterName(o).uid);
@@ -63,6 +63,7 @@ function removeFeeder(o: Observed, standby: StandbyFacts): Verdict | undefined {
   return doing && { ...doing, yields: true };
 }
 
+/** How status messages begin while no feeder works. */
 const impact = 'The copy gets no data';
 
 function keepSecret(o: Observed, { secret }: StandbyFacts): Verdict | undefined {
@@ -75,7 +76,7 @@ function keepSecret(o: Observed, { secret }: StandbyFacts): Verdict | undefined 
   });
 }
 
-/** Undefined if the operator cannot make one. */
+/** The variants of the feeder Pod with this number. Undefined without the operator's image or the source's endpoints. */
 function wantedPods(o: Observed, { program, secret }: StandbyFacts, number: number): PodVariants | undefined {
   const { spec } = o.cluster;
   const endpoints = spec.standby?.endpoints;
@@ -85,10 +86,10 @@ function wantedPods(o: Observed, { program, secret }: StandbyFacts, number: numb
   return feederPods({ cluster: clusterName(o), spec, endpoints, tls, program, number, secretUID: secret?.uid ?? '' });
 }
 
-/** A feeder that fails at once does not get a new Pod more often. */
+/** The minimum time between two Pods of a feeder that fails at once. */
 const pauseMs = 10_000;
 
-/** The Pod can be deleted, and the status can be lost. */
+/** The highest feeder number so far, from both the status and the Pod: the Pod can be deleted, and the status can be lost. */
 const lastNumber = ({ cluster }: Observed, pod: FeederPod | undefined): number =>
   Math.max(cluster.status?.standby?.feeder ?? 0, pod?.number ?? 0);
 
@@ -105,6 +106,7 @@ function keepPod(o: Observed, standby: StandbyFacts): Verdict | undefined {
   return pauseAfter(o, pod) ?? actIfAny('StartingFeeder', message, steps);
 }
 
+/** Delays the successor of a feeder that ended soon after its creation, except during a switch. */
 function pauseAfter(o: Observed, pod: FeederPod | undefined): Verdict | undefined {
   if (pod?.end === undefined || pod.deleting || isSwitching(o) || o.now >= pod.createdAt + pauseMs) return undefined;
   return wait('WaitingForFeeder', `${impact}: the feeder has ended: ${withFullStop(pod.end)}`, {
@@ -114,7 +116,10 @@ function pauseAfter(o: Observed, pod: FeederPod | undefined): Verdict | undefine
   });
 }
 
-/** The next feeder has higher terms, so the members ignore one that still runs on a dead node. */
+/**
+ * Why the feeder Pod is replaced, as the start of a message; undefined if it stays. The next feeder has higher terms, so the members ignore one that
+ * still runs on a dead node.
+ */
 function whyReplaced(o: Observed, pod: FeederPod, wanted: PodVariants): string | undefined {
   if (pod.deleting) return '';
   if (pod.end !== undefined) return `The feeder has ended: ${withFullStop(pod.end.slice(0, 80))} `;
@@ -134,16 +139,17 @@ function isIrreplaceable(o: Observed): boolean {
   return !endangersSource(state) && hasUnfedData(state, delayOf(o));
 }
 
+/** Whether the feeder holds a snapshot or writes that the members do not have yet. */
 function hasUnfedData({ base, trouble }: FeederState, delayMs = Infinity): boolean {
-  // The members of a new copy are unreachable until they have started.
+  // The members of a new standby are unreachable until they have started.
   if (base !== undefined) return [undefined, 'MembersUnreachable'].includes(trouble?.cause);
   return trouble === undefined && delayMs > caughtUpMs;
 }
 
-/** The source has possibly compacted older writes, so only the spool of this feeder has them. */
+/** With more lag than this, the source has possibly compacted the missing writes, so only the spool of this feeder has them. */
 const caughtUpMs = 10_000;
 
-/** A feeder of an earlier release crashes such a source as soon as its owner upgrades one member to 3.5. */
+/** Whether the source has a version that panics on AuthStatus. A feeder of an earlier release crashes it as soon as its owner upgrades one member to 3.5. */
 const endangersSource = ({ source }: FeederState): boolean =>
   source !== undefined && panicsOnAuthStatus(source.version);
 
@@ -159,10 +165,10 @@ function keepService(o: Observed, { pods: [pod] }: StandbyFacts): Verdict | unde
   return act('StartingFeeder', message, [{ kind: 'ApplyService', service, uid, without, addedSelectors: added }]);
 }
 
-/** Node.js needs some seconds on a busy node. */
+/** How long a running feeder may fail to answer before the plan stalls. Node.js needs some seconds on a busy node. */
 const startMs = 60_000;
 
-/** One answer that is late needs no person. */
+/** Since when the feeder has not answered, according to the status. One late answer needs no person. */
 function silentSince({ cluster: { status }, now }: Observed): number {
   const { reason, sinceTime = '' } = status?.plan ?? {};
   if (reason === 'FeederStuck') return 0;

@@ -1,4 +1,4 @@
-// Ends a fence that reaches the source after its switch was taken back: from a feeder that was frozen, or in a call that was delayed. Pure.
+// Lifts a fence that reaches the source after its switch was rolled back: from a feeder that was frozen, or in a call that was delayed. Pure.
 // Danger avoided: neither cluster accepts writes, and no switch is at work.
 import type { SourceState } from '../../../../agent/protocol/feed-task.ts';
 import { isAttemptAlarm, isFenceAlarm } from '../../../../etcd/fence-alarms.ts';
@@ -10,7 +10,10 @@ import { orderFeeder } from '../../steps/standby/standby.ts';
 import { actIfAny, yielding, type Verdict } from '../rule.ts';
 import { endFenceCommands } from './switch-waits.ts';
 
-/** Only while no switch is open. The order names the alarms that were observed then, so it cannot end the fence of a later attempt. */
+/**
+ * Orders the feeder to lift a late fence, only while no switch is open. The order names the alarms that were observed then, so it cannot lift the fence
+ * of a later attempt.
+ */
 export function endLateFence(o: Observed): Verdict | undefined {
   const clusterID = latchedClusterID(o);
   const { corruptAlarms, fencedFor = [] } = currentSource(o) ?? {};
@@ -26,9 +29,10 @@ export function endLateFence(o: Observed): Verdict | undefined {
 
 const wasTakenBack = (o: Observed): boolean => isCopy(o) && o.cluster.status?.switch?.cause !== undefined;
 
-/** The feeder looks once a second, and keeps the last answer of a source that is gone. */
+/** An older state of the source is stale. The feeder polls once a second, and keeps the last answer of a source that is gone. */
 const currentMs = 5_000;
 
+/** The state of the source as the feeder reports it, unless it is stale. */
 function currentSource({ standby }: Observed): SourceState | undefined {
   const { source, time = '' } = standby?.state ?? {};
   return source !== undefined && milliseconds(time) - milliseconds(source.time) < currentMs ? source : undefined;

@@ -1,4 +1,4 @@
-// All that a copy lacks for a switch, each with what to do. The condition ReadyToSwitch has the whole list, and a switch begins only without one.
+// The preflight checks of a switch, each with its remedy. The condition ReadyToSwitch lists all obstacles, and a switch begins only without any.
 import type { FeederState, SourceState } from '../../../../agent/protocol/feed-task.ts';
 import { fenceRoles } from '../../../../etcd/auth.ts';
 import { checksRightsWhileCorruptFrom } from '../../../../etcd/vulnerabilities.ts';
@@ -29,7 +29,7 @@ import {
 } from './source-objects.ts';
 import { howToRaiseQuota } from './source.ts';
 
-/** What the user must change comes first, and what ends by itself last. */
+/** All that prevents a switch now. What the user must change comes first, and what ends by itself last. */
 export function obstaclesOf(o: Observed): readonly Obstacle[] {
   const { state } = o.standby ?? {};
   const source = state?.source;
@@ -52,7 +52,7 @@ export function obstaclesOf(o: Observed): readonly Obstacle[] {
 const when = (isSo: boolean, reason: string, message: string, action: string): readonly Obstacle[] =>
   isSo ? [{ reason, message, action }] : [];
 
-/** A switch that has begun is taken back for these. */
+/** The obstacles that also roll back a switch that has begun: deletion, pause, size 0 and an invalid spec. */
 export const interruptions = (o: Observed): readonly Obstacle[] => [
   ...when(isBeingDeleted(o), 'Deleting', 'This cluster is being deleted.', ''),
   ...when(isPaused(o), 'Paused', 'This cluster is paused.', 'End the pause.'),
@@ -65,9 +65,10 @@ const troubles = (state: FeederState | undefined): readonly Obstacle[] =>
     .filter((each) => each !== undefined)
     .map(({ message }) => ({ reason: 'NotFollowing', message: withFullStop(message), action: 'See status.plan.' }));
 
+/** Whether the switch moves Services of the source, and so their clients. */
 const movesClients = ({ cluster: { spec } }: Observed): boolean => (spec.standby?.services ?? []).length > 0;
 
-/** Clients behind a Service that moves keep their URL. Members must serve it now, and also after the next rollout. */
+/** Checks that the members serve the source's scheme, http or https, now and after the next rollout. Clients behind a Service that moves keep their URL. */
 function schemes(o: Observed): readonly Obstacle[] {
   const { spec } = o.cluster;
   if (!movesClients(o)) return [];
@@ -87,6 +88,7 @@ function schemes(o: Observed): readonly Obstacle[] {
       );
 }
 
+/** What the feeder's checks of the source have found. */
 const findings = ({ findings: all = [] }: SourceState): readonly Obstacle[] =>
   all.map(({ cause, message }) => ({
     reason: cause,
@@ -94,6 +96,7 @@ const findings = ({ findings: all = [] }: SourceState): readonly Obstacle[] =>
     action: cause === 'CheckFailed' ? 'The feeder retries.' : '',
   }));
 
+/** Checks that the source has no alarm, and no fence of another cluster. */
 function alarms(o: Observed, { alarms: raised, fencedFor }: SourceState): readonly Obstacle[] {
   const others = fencedFor.filter((id) => id !== latchedClusterID(o));
   return [
@@ -118,6 +121,7 @@ function alarms(o: Observed, { alarms: raised, fencedFor }: SourceState): readon
   ];
 }
 
+/** Checks that the backend quota is at least that of the source. */
 function quota({ cluster: { spec } }: Observed, { quota: needed = 0 }: SourceState): readonly Obstacle[] {
   return when(
     (quotaOf(spec) ?? Infinity) < needed,
@@ -127,7 +131,7 @@ function quota({ cluster: { spec } }: Observed, { quota: needed = 0 }: SourceSta
   );
 }
 
-/** After the takeover, the operator does what `spec.auth` says. */
+/** Checks that `spec.auth` fits the source and its clients: after the takeover, the operator applies it. */
 function users(o: Observed, { hasAuth }: SourceState): readonly Obstacle[] {
   const enabled = o.cluster.spec.auth?.enabled;
   return hasAuth
@@ -145,7 +149,7 @@ function users(o: Observed, { hasAuth }: SourceState): readonly Obstacle[] {
       );
 }
 
-/** The only password that is known to be right is the one that the feeder logs in with. */
+/** The Secret of root's password after the takeover (`wanted`), and the only one that is known to be right, because the feeder logs in with it (`proven`). */
 function rootSecrets({ cluster: { spec }, standby }: Observed) {
   const { username, passwordSecret } = spec.standby?.endpoints ?? {};
   const { enabled, rootPasswordSecret } = spec.auth ?? {};
@@ -156,6 +160,7 @@ function rootSecrets({ cluster: { spec }, standby }: Observed) {
   };
 }
 
+/** Checks that the takeover does not give root the password of another Secret. */
 function rootPassword(o: Observed): readonly Obstacle[] {
   const { wanted, proven } = rootSecrets(o);
   return when(
@@ -166,6 +171,7 @@ function rootPassword(o: Observed): readonly Obstacle[] {
   );
 }
 
+/** A note for the user if root gets a password that the feeder has not verified. */
 function uncheckedPassword(o: Observed): readonly string[] {
   const { wanted, proven } = rootSecrets(o);
   return wanted === undefined || proven !== undefined
@@ -175,9 +181,13 @@ function uncheckedPassword(o: Observed): readonly string[] {
       ];
 }
 
-/** The members must get all of this while the source accepts no writes. The feeder looks at the source once a second. */
+/**
+ * The most replication lag with which a switch begins: the members must catch up while the source accepts no writes. The feeder polls the source once a
+ * second.
+ */
 const mostBehindMs = 3_000;
 
+/** Checks that the members follow the source closely, are compared with it, are ready, and have the current spec. */
 function progress(o: Observed, state: FeederState | undefined): readonly Obstacle[] {
   const wait = 'Wait: status.plan says what the operator does.';
   const { compared, hasUsers } = copyState(o) ?? {};
@@ -203,10 +213,14 @@ function progress(o: Observed, state: FeederState | undefined): readonly Obstacl
   ];
 }
 
+/** Whether the feeder has finished its checks of the source, and gets answers from it. */
 const isSourceSeen = (state: FeederState | undefined): boolean =>
   state?.source?.findings !== undefined && (state.answering ?? []).length > 0;
 
-/** Otherwise the operator would restart members right after the takeover, or keep clients away from them. */
+/**
+ * Whether all members are latched, checked and on the current spec. Otherwise the operator would restart members right after the takeover, or keep
+ * clients away from them.
+ */
 function hasSpec(o: Observed): boolean {
   const { size, version } = o.cluster.spec;
   const done = copyMembers(o).filter(
@@ -215,7 +229,7 @@ function hasSpec(o: Observed): boolean {
   return done.length === size;
 }
 
-/** Services lead only to Pods whose probes succeed. */
+/** Checks that no member is unready or lost: Services lead only to Pods whose probes succeed. */
 export function unreadyMembers(o: Observed): readonly Obstacle[] {
   const unready = copyMembers(o).filter(({ pod }) => pod?.containersReady !== true || pod.deleting);
   const names = [...new Set([...unready.map(({ name }) => name), ...lostNames(o)])];
@@ -227,6 +241,7 @@ export function unreadyMembers(o: Observed): readonly Obstacle[] {
   );
 }
 
+/** What to tell the user for each check of the source that the feeder could not run. */
 const uncheckedNotes = {
   V2Keys:
     'Keys of the v2 API were not checked: the client port of the source serves no HTTP. If the source runs with --enable-v2, make sure that it has none.',
@@ -234,7 +249,10 @@ const uncheckedNotes = {
     'The quota of the source was not checked: its client port serves no metrics. Make sure that spec.etcd.backendQuota is at least as large.',
 } as const;
 
-/** No obstacle: the feeder keeps its connection, and an address does not tell whether a health check is behind it. */
+/**
+ * A note if the feeder reaches the source at only one URL, possibly a load balancer. No obstacle: the feeder keeps its connection, and an address does
+ * not tell whether a health check is behind it.
+ */
 function sharedAddress(o: Observed): readonly string[] {
   const [url, ...others] = new Set((o.standby?.state?.answering ?? []).map((each) => each.url));
   if (url === undefined || others.length > 0 || answeringPods(o).length > 0) return [];
@@ -243,6 +261,7 @@ function sharedAddress(o: Observed): readonly string[] {
   ];
 }
 
+/** A note if the source's etcd version checks no permissions while it is fenced. */
 function uncheckedRights({ standby }: Observed): readonly string[] {
   const { hasAuth, skipsRightsBehindFence } = standby?.state?.source ?? {};
   if (hasAuth !== true || skipsRightsBehindFence !== true) return [];
@@ -251,7 +270,10 @@ function uncheckedRights({ standby }: Observed): readonly string[] {
   ];
 }
 
-/** A source with users or TLS protects its data. Without peer TLS, the members and the votes of the feeder accept raft messages from anybody. */
+/**
+ * A note if the source protects its data with users or TLS, and the standby has no peer TLS. The members and the votes of the feeder then accept raft
+ * messages from anybody.
+ */
 function openPeerPorts({ cluster: { spec }, standby }: Observed): readonly string[] {
   const hasTLS = spec.standby?.endpoints?.urls.some((url) => url.startsWith('https:')) === true;
   if (wantedTLS(spec).peer === 'On' || !(hasTLS || standby?.state?.source?.hasAuth === true)) return [];
@@ -260,7 +282,7 @@ function openPeerPorts({ cluster: { spec }, standby }: Observed): readonly strin
   ];
 }
 
-/** What stops no switch, and is left to the user. */
+/** Notes on what blocks no switch, but is left to the user. */
 export function tasksAfterwards(o: Observed): readonly string[] {
   const kept = answeringPods(o).filter(({ hasPVC }) => !hasPVC);
   const elsewhere = answeringElsewhere(o);

@@ -1,4 +1,4 @@
-// What the Services, the Pods and the EtcdCluster of a source must be like before a switch, each with what the user does about it. Pure.
+// Preflight checks of the Services, the Pods and the EtcdCluster of a source before a switch, each with its remedy. Pure.
 import { etcdClusters, group } from '../../../../crd/kinds.ts';
 import { annotations } from '../../../../crd/labels.ts';
 import { isObjectName } from '../../../../crd/schema/patterns.ts';
@@ -10,16 +10,18 @@ import type { Observed } from '../../observed/observed.ts';
 import { isEtcdCluster, type OldPod, type OldService, type Owner } from '../../observed/standby/source-objects.ts';
 import { kubectl } from '../commands.ts';
 
-/** `reason`: of the condition ReadyToSwitch. */
+/** Something that prevents a switch, with its remedy. `reason`: of the condition ReadyToSwitch. */
 export interface Obstacle {
   readonly reason: string;
   readonly message: string;
   readonly action: string;
 }
 
+/** The names and numbers of the ports that member Pods have. */
 const ourPorts = ['client', 'peer', 'metrics', ...[clientPort, peerPort, metricsPort].map(String)];
 const leaveOut = 'Remove it from spec.standby.services, and give its clients the address in status.endpoint.';
 
+/** Checks that each Service in `spec.standby.services` exists and can be moved. */
 export const serviceObstacles = (o: Observed): readonly Obstacle[] =>
   [...new Set(o.cluster.spec.standby?.services)].flatMap((name) => {
     const service = o.old?.services.find((each) => each.name === name);
@@ -32,6 +34,7 @@ export const serviceObstacles = (o: Observed): readonly Obstacle[] =>
     };
   });
 
+/** Why this Service cannot be pointed at the members; undefined if it can. */
 export function whyUnfit(o: Observed, { name, type, targets, owners }: OldService): Obstacle | undefined {
   const unfit = (why: string, action: string) => ({
     reason: 'ServiceUnfit',
@@ -50,7 +53,10 @@ export function whyUnfit(o: Observed, { name, type, targets, owners }: OldServic
   );
 }
 
-/** The Service of another application, or an old member that the feeder does not find, and whose end nobody would see. */
+/**
+ * Checks that the Services select only Pods that answer as the source. Others belong to another application, or are source members that the feeder does
+ * not find, and whose end nobody would see.
+ */
 export function strangers(o: Observed): readonly Obstacle[] {
   if (answering(o).length === 0) return [];
   const others = (o.old?.pods ?? []).filter(
@@ -68,7 +74,7 @@ export function strangers(o: Observed): readonly Obstacle[] {
   });
 }
 
-/** Clients that would stay with the source. */
+/** Notes on Services and EndpointSlices whose clients would stay with the source. */
 export const leftBehind = ({ old }: Observed): readonly string[] => [
   ...(old?.unnamed ?? []).map(
     (name) =>
@@ -81,7 +87,7 @@ export const leftBehind = ({ old }: Observed): readonly string[] => [
 
 export const podNames = (pods: readonly OldPod[]): string => listedShortly(pods.map(({ name }) => name));
 
-/** Earlier operators take the fence for a false alarm, and end it. Each operator creates deleted Pods again. */
+/** Checks that a source EtcdCluster is paused. Earlier operators take the fence for a false alarm, and end it. Each operator creates deleted Pods again. */
 export function unpausedSource({ old }: Observed): readonly Obstacle[] {
   if (old?.cluster === undefined || old.cluster.isPaused) return [];
   const { namespace, name } = old.cluster;
@@ -94,27 +100,34 @@ export function unpausedSource({ old }: Observed): readonly Obstacle[] {
   ];
 }
 
-/** As kubectl names it, with the group: other operators also have a kind EtcdCluster. */
+/** The owner as a kubectl argument, with the API group: other operators also have a kind EtcdCluster. */
 export function ownerName({ apiVersion, kind, name }: Owner): string {
   const [itsGroup, version] = apiVersion.split('/');
   return `${kind.toLowerCase()}${version === undefined || itsGroup === 'apps' ? '' : `.${itsGroup ?? ''}`}/${name}`;
 }
 
+/** The owners that would create these Pods again, as kubectl arguments. */
 export const ownersOf = (o: Observed, pods: readonly OldPod[]): readonly string[] => [
   ...new Set(pods.flatMap((pod) => activeOwner(o, pod) ?? []).map(ownerName)),
 ];
 
-/** Kubernetes accepts any text as the kind and the name of an owner. Other text than this can be an option of kubectl, or a second command. */
+/**
+ * Whether the owner is safe to put in a command. Kubernetes accepts any text as the kind and the name of an owner. Other text than this can be an option
+ * of kubectl, or a second command.
+ */
 const canExist = (owner: string): boolean => /^[^/]+\/[^/]+$/.test(owner) && owner.split('/').every(isObjectName);
 
-/** A Deployment would create its ReplicaSet again. Their names differ by the hash of the template. */
+/**
+ * The command that deletes these owners and orphans their Pods. It includes the Deployment of a ReplicaSet, which would create that again. Their names
+ * differ by the hash of the template.
+ */
 function orphanCommand(o: Observed, owners: readonly string[]): string {
   const deployments = owners.flatMap((owner) => /^replicaset(\/.+)-[a-z0-9]+$/.exec(owner)?.[1] ?? []);
   const all = [...new Set(deployments.map((name) => `deployment${name}`)), ...owners];
   return kubectl(o, `delete ${all.join(' ')} --cascade=orphan`);
 }
 
-/** The operator never deletes a Pod without a PVC, so its owner is no obstacle. */
+/** Checks that no owner would create the deleted source Pods again. The operator never deletes a Pod without a PVC, so its owner is no obstacle. */
 export function ownedPods(o: Observed): readonly Obstacle[] {
   const isSourceCluster = ({ owner }: OldPod) =>
     owner !== undefined && isEtcdCluster(owner) && owner.uid === o.old?.cluster?.uid;

@@ -1,5 +1,5 @@
-// What keeps a copy from following its source, with the field that corrects it. Pure.
-// Danger avoided: the source was replaced or went back in time, and the copy, which is possibly the last one of the data, follows it there.
+// What keeps a standby from following its source, with the field that corrects it. Pure.
+// Danger avoided: the source was replaced or went back in time, and the standby, which possibly has the last copy of the data, follows it there.
 import type { AskPerson, FeedTrouble, SourceState } from '../../../../agent/protocol/feed-task.ts';
 import { labels } from '../../../../crd/labels.ts';
 import { volumeForQuota } from '../../../../etcd/arguments.ts';
@@ -16,11 +16,13 @@ import type { Extent } from '../../observed/standby/standby.ts';
 import { kubectl } from '../commands.ts';
 import { stalled, wait, type Held } from '../rule.ts';
 
+/** The path of a field of `spec.standby.endpoints`. */
 const field = (name: string): string => `spec.standby.endpoints.${name}`;
+/** What to set if the source has authentication on, and the operator would have no user. */
 const withUsers =
   'Set spec.tls.client.mode to Allow: clients keep http and their passwords. With requireCertificate: false, also set spec.auth.enabled and spec.auth.rootPasswordSecret.';
 
-/** What a person can do about each trouble. */
+/** What a person can do about each error of the feeder. */
 const advice: Readonly<Record<FeedTrouble, string>> = {
   NameUnknown: `Correct the host in ${field('urls')}. A Service of another namespace is NAME.NAMESPACE.svc.`,
   SourceUnreachable: `Check host and port in ${field('urls')}. A NetworkPolicy at the source must let Pods with the label app.kubernetes.io/name=etcd-feeder in.`,
@@ -47,7 +49,7 @@ const advice: Readonly<Record<FeedTrouble, string>> = {
     'The feeder needs room for one snapshot on its node. Choose another node in spec.backup.agent.nodeSelector.',
 };
 
-/** They also happen while the source or a member restarts. */
+/** Errors of the feeder that also happen while the source or a member restarts. */
 const passing: readonly FeedTrouble[] = [
   'NameUnknown',
   'SourceUnreachable',
@@ -56,9 +58,10 @@ const passing: readonly FeedTrouble[] = [
   'MembersUnreachable',
 ];
 
+/** How long replication may be interrupted before the plan stalls. */
 const patienceMs = 300_000;
 
-/** The feeder tries again by itself. */
+/** A wait or stall for the error that the feeder reports. The feeder retries by itself. */
 export function feedTrouble(o: Observed): Held | undefined {
   const { trouble } = o.standby?.state ?? {};
   if (trouble === undefined) return undefined;
@@ -67,18 +70,19 @@ export function feedTrouble(o: Observed): Held | undefined {
   return passing.includes(trouble.cause) ? interrupted(o, message, details) : stalled('CannotFollow', message, details);
 }
 
-/** What has not ended by itself in five minutes needs a person. */
+/** Waits while replication is interrupted. After five minutes it stalls, because a person is needed. */
 export const interrupted = (o: Observed, message: string, details: Pick<Held, 'next' | 'action'>): Held =>
   o.now - lastGoodAt(o) < patienceMs
     ? wait('CopyInterrupted', message, details)
     : stalled('CannotFollow', message, details);
 
+/** The latest of: when the standby was last current, when it was bootstrapped, and when its feeder was created. */
 function lastGoodAt({ cluster: { status }, standby }: Observed): number {
   const times = [status?.standby?.currentTime, status?.bootstrap?.startTime].flatMap((time) => time ?? []);
   return Math.max(standby?.pods[0]?.createdAt ?? 0, ...times.map(milliseconds));
 }
 
-/** Why a copy cannot begin now: the source does not answer, or it does not continue what the PVCs have. */
+/** Why a standby cannot take its base snapshot now: the source does not answer, is unfit, or does not continue what the PVCs have. */
 export function whyNoBase(o: Observed): Held | undefined {
   const { source, trouble } = o.standby?.state ?? {};
   if (trouble !== undefined && !['MembersUnreachable', 'CopyNeedsTLS'].includes(trouble.cause)) return feedTrouble(o);
@@ -89,6 +93,7 @@ export function whyNoBase(o: Observed): Held | undefined {
   return otherSource(o) ?? (change === undefined ? undefined : changed(o, change)) ?? unfit(o, source);
 }
 
+/** Says so if the source has another cluster ID than the kept data, or a lower revision or term. */
 function changeOf(kept: Extent, source: Extent): string | undefined {
   const parts = [
     [source.clusterID !== kept.clusterID, 'cluster ID', 'clusterID'],
@@ -99,6 +104,7 @@ function changeOf(kept: Extent, source: Extent): string | undefined {
   return key && `The source has the ${words ?? ''} ${String(source[key])}, and had ${String(kept[key])} before.`;
 }
 
+/** The causes of a feeder's halt that only a person can resolve: the source is another one, or went back in time. */
 const askPerson: readonly string[] = [
   'OtherCluster',
   'LowerRevision',
@@ -106,9 +112,10 @@ const askPerson: readonly string[] = [
   'OtherHistory',
 ] satisfies AskPerson[];
 
+/** Whether the feeder has halted for one of `manualHaltCauses`. */
 export const asksPerson = ({ standby }: Observed): boolean => askPerson.includes(standby?.state?.halt?.cause ?? '');
 
-/** As the feeder says it. Without data on a PVC, nothing is at stake. */
+/** Stalls with the feeder's message if it has halted because the source changed. Without data on a PVC, nothing is at stake. */
 export const otherSource = (o: Observed): Held | undefined =>
   asksPerson(o) && keptExtent(o) !== undefined ? changed(o, o.standby?.state?.halt?.message ?? '') : undefined;
 
@@ -118,7 +125,7 @@ const changed = (o: Observed, why: string): Held =>
     action: `Check ${field('urls')}. Only to give up the data of the copy, run ${kubectl(o, `delete pvc -l ${labels.cluster}=${clusterName(o).name}`)}.`,
   });
 
-/** The restore would fail, after a snapshot of the source. */
+/** Stalls if the version, authentication or size of the source does not fit the spec. The restore would fail, after a snapshot of the source. */
 function unfit(o: Observed, { version, size, hasAuth }: SourceState): Held | undefined {
   const { spec, status } = o.cluster;
   const own = spec.version ?? status?.bootstrap?.version ?? o.settings.defaultVersion;

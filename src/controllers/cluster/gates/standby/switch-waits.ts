@@ -18,8 +18,10 @@ import { kubectl } from '../commands.ts';
 import { howToStop, podNames } from './source-objects.ts';
 import { stalled, wait, type Held } from '../rule.ts';
 
+/** The need that is unmet during each of these waits. */
 const lacks = ['no switch'] as const;
 
+/** The wait while the source is fenced, and the feeder replicates the last writes and compares the data. */
 export const waitForFence = wait(
   'Fencing',
   'The source accepts no writes. The feeder copies the last ones, and compares the data.',
@@ -29,17 +31,20 @@ export const waitForFence = wait(
   },
 );
 
-/** In the words of the feeder. */
+/** Why the switch has not advanced, as the feeder reports it. */
 function whyNotYet({ standby }: Observed): string {
   const state = standby?.state;
   if (state === undefined) return 'The operator waits for an answer of the feeder.';
   return (state.switch?.failure ?? state.trouble ?? state.halt)?.message ?? 'The feeder works on it.';
 }
 
-/** After this time, an outage is worth the work of a person. */
+/** After this time, the write outage of a switch is worth the work of a person. */
 const patienceMs = 20_000;
 
-/** The operator never connects to the source. So without a feeder, only a person can end the fence. */
+/**
+ * Waits for the feeder to lift the fence of a failed switch. The operator never connects to the source. So without a feeder, only a person can end the
+ * fence.
+ */
 export function waitForTakeBack(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'The switch has failed, and the source possibly still accepts no writes.';
   const free = ` Then, or if the source is gone, remove the finalizer ${switchFinalizer} from this EtcdCluster.`;
@@ -48,9 +53,11 @@ export function waitForTakeBack(o: Observed, { startTime }: SwitchStatus): Held 
   return (o.now - milliseconds(startTime) < patienceMs ? wait : stalled)('TakingBack', message, details);
 }
 
+/** The etcdctl commands with which a person lifts this cluster's fence at the source. */
 export const endFenceCommands = (o: Observed): string =>
   `\`etcdctl alarm disarm\` and \`etcdctl role delete ${shellWord(`${fenceRoles}${latchedClusterID(o) ?? ''}`)}\``;
 
+/** Waits for the members to take over. Stalls if members are still unavailable after `switchStallAfterMs`. */
 export function waitForTakeover(o: Observed, { startTime }: SwitchStatus): Held {
   const message = 'No cluster accepts writes until the members have taken over.';
   const away = o.now - milliseconds(startTime) < patienceMs ? [] : awayMembers(o);
@@ -61,6 +68,7 @@ export function waitForTakeover(o: Observed, { startTime }: SwitchStatus): Held 
     : stalled('TakingOver', message, { ...details, action: howToGoOn(o, away) });
 }
 
+/** Tells the user how to finish a takeover that waits for unavailable members. */
 function howToGoOn(o: Observed, away: readonly Member[]): string {
   const first = `Do not end the alarm at the source. Bring ${namesOf(away)} back: \`status.members\` says what is wrong.`;
   const objects = away.flatMap(({ name }) => [`pvc/${name}`, `pod/${name}`]).join(' ');
@@ -69,9 +77,10 @@ function howToGoOn(o: Observed, away: readonly Member[]): string {
     : first;
 }
 
-/** Deleted Pods end after a second, and the feeder looks once a second. */
+/** How long after the takeover the source may still answer. Deleted Pods end after a second, and the feeder polls once a second. */
 const endsWithinMs = 15_000;
 
+/** Waits after the takeover until the source no longer answers. A pause or deletion waits too. */
 export function waitForSource(o: Observed, note: SwitchStatus): Held {
   const held = whyNotSilent(o, note);
   const isLeftToSource = feederOn(o, note) !== undefined && !isSourceSilent(o, note);
@@ -82,6 +91,7 @@ export function waitForSource(o: Observed, note: SwitchStatus): Held {
   return isIdle ? { ...held, next, lacks: 'everything' } : { ...held, next };
 }
 
+/** A wait while the source is shutting down, or a stall if a person must stop it. */
 function whyNotSilent(o: Observed, note: SwitchStatus): Held {
   const waiting = wait(
     'WaitingForOldMembers',
@@ -102,7 +112,10 @@ function whyNotSilent(o: Observed, note: SwitchStatus): Held {
   return stillAnswers(o, listedShortly(addresses), howToStopRest(o));
 }
 
-/** The annotation comes first: without members, nothing else tells an EtcdCluster and its history of the takeover. */
+/**
+ * Tells the user how to stop the source members that the operator cannot stop. The annotation comes first: without members, nothing else tells an
+ * EtcdCluster and its history of the takeover.
+ */
 function howToStopRest(o: Observed): string {
   if (o.old?.cluster === undefined) {
     const here = answeringPods(o).filter(({ deleting }) => !deleting);

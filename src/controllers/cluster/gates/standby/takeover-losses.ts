@@ -16,7 +16,7 @@ import { deleteFeeder } from './feeder.ts';
 import { act, actIfAny, stalled, type Verdict } from '../rule.ts';
 import { endFenceCommands } from './switch-waits.ts';
 
-/** Undefined where the order TakeOver can go on. */
+/** Deals with members that lose their data during the takeover. Undefined where the order TakeOver can go on. */
 export function afterLosses(o: Observed, note: SwitchStatus): Verdict | undefined {
   const lost = lostNames(o);
   if (lost.length === 0) return undefined;
@@ -32,18 +32,22 @@ export function afterLosses(o: Observed, note: SwitchStatus): Verdict | undefine
 const isAwaited = ({ standby }: Observed, lost: readonly string[]): boolean =>
   (standby?.state?.copy?.members ?? []).some(({ name }) => lost.includes(name));
 
-/** The operator opens a gate and moves a Service only after a member has led. */
+/** Whether clients can have reached the members. The operator opens a readiness gate and moves a Service only after a member has led. */
 const hasClients = (o: Observed): boolean =>
   copyMembers(o).some(({ pod }) => pod?.inQuorum === true) ||
   (o.old?.services ?? []).some(({ selector }) => selector[labels.cluster] === clusterName(o).name);
 
-/** The source lacks the writes of those clients. The rules about a lost quorum know what is left of them. */
+/**
+ * Records the takeover as done, because the source lacks the writes of clients that reached the members. The rules for quorum loss know what is left of
+ * them.
+ */
 const asOrdinary = (o: Observed, note: SwitchStatus, what: string): Verdict =>
   act('TakingOver', `The members had taken over, and now ${what}.`, [
     { kind: 'SetPhase', phase: 'TakenOver' },
     { kind: 'RecordSwitch', note: { ...note, takeoverTime: rfc3339(o.now) } },
   ]);
 
+/** Leaves a failed takeover to a person. Once the source accepts writes again, first removes the switch finalizer. */
 function leftToPerson(o: Observed, { revision }: SwitchStatus, what: string): Verdict {
   if (!isSourceOpen(o))
     return stalled('TakeoverFailed', `No cluster accepts writes, and this one cannot take over: ${what}.`, {
