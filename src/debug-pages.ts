@@ -6,7 +6,10 @@ import { explain } from './explain/explain.ts';
 
 type Clusters = Pick<ClusterController, 'observed' | 'visit'>;
 
-/** `clusters`: undefined while the replica waits for CRDs. `lease`: `namespace/name` of the Lease that names the replicas. */
+/**
+ * The handlers of /observed and /explain. `clusters`: undefined while the replica waits for CRDs. `lease`: `namespace/name` of the Lease that lists the
+ * replicas.
+ */
 export function debugPages(clusters: () => Clusters | undefined, lease: string): Pages {
   const page =
     (type: string, body: (dump: Dump, isOwn: boolean) => string) =>

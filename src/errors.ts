@@ -79,7 +79,7 @@ export class PasswordRefused extends EtcdError {
   }
 }
 
-/** The message has the words of the store, without URLs and credentials. */
+/** An error of a snapshot store. The message has the store's own error text, without URLs and credentials. */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
   readonly code: StoreCode;
@@ -89,26 +89,26 @@ export class StoreError extends Error {
   }
 }
 
-/** Kubernetes does not accept the object: a policy, a quota, a missing permission, or a field. */
+/** Whether the API server rejected the object: because of a policy, a quota, a missing permission, or an invalid field. */
 export const isRefusal = (error: unknown): boolean =>
   error instanceof KubeError && (error.code === 'Forbidden' || error.code === 'Invalid');
 
 export const isTooLarge = (error: unknown): error is KubeError =>
   error instanceof KubeError && error.code === 'TooLarge';
 
-/** Kubernetes creates nothing in a namespace that is being deleted. That is no fault, and nobody can correct it. */
+/** Whether a create failed because the namespace is terminating. That is no fault, and nobody can correct it. */
 export const isInEndingNamespace = (error: unknown): boolean =>
   error instanceof KubeError && error.message.includes('because it is being terminated');
 
-/** HTTP 401: the server does not know who asks, so the answer says nothing about permissions. */
+/** HTTP 401: the API server could not authenticate the caller, so the answer says nothing about permissions. */
 export const isUnauthenticated = ({ message }: KubeError): boolean => message.endsWith(': Unauthorized');
 
-/** A state that should be impossible. */
+/** Thrown for a state that should be impossible. */
 export class Bug extends Error {
   override readonly name = 'Bug';
 }
 
-/** What follows after a failed pass. */
+/** How the controller continues after a failed reconcile. */
 export type Disposition =
   | 'observeAgain' // the decision was based on old data: observe again now
   | 'retry' // a short problem: back off, and report nothing new

@@ -1,5 +1,5 @@
-// The operator: reads its flags, serves health and metrics, waits for CRDs that fit, and works in its shares of the namespaces.
-// After SIGTERM it finishes the running passes, and hands its shares over.
+// The operator's entry point: reads its flags, serves health and metrics, waits for compatible CRDs, and reconciles its shards of the namespaces.
+// After SIGTERM it finishes the running reconciles, and hands its shards over.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentSource } from './controllers/agent-pod/program.ts';
@@ -50,7 +50,7 @@ interface Running {
   readonly stop: () => Promise<void>;
 }
 
-/** The longest time of a write. A write begins only if it ends before another replica can have the namespace. */
+/** The deadline of a write. A write begins only if it ends before another replica can own the namespace. */
 const writeDeadlineMs = 4_000;
 
 async function main(): Promise<void> {
@@ -104,7 +104,7 @@ function refuseKubeconfig(error: unknown): never {
   throw new ConfigError(`${why}. Set KUBECONFIG or --kubeconfig to the kubeconfig of your cluster.`, { cause: error });
 }
 
-/** The checkout and the npm package have the CRDs, and the image does not. */
+/** The folder with the CRD manifests. The checkout and the npm package have it, and the image does not. */
 function crdFolder(): string | undefined {
   const folder = join(import.meta.dirname, '../manifests/crd');
   return existsSync(folder) ? folder : undefined;
@@ -115,7 +115,7 @@ const crdsTo =
   (level: 'info' | 'warn', why: string): void =>
     log[level]({ why }, 'installed CRDs');
 
-/** Runs the controllers, which work in the shares of the namespaces that this replica gets. */
+/** Starts the controllers and joins the replica group. The controllers reconcile the namespace shards that this replica gets. */
 function work(replica: Process): Running {
   const { config, log, metrics, kube } = replica;
   const shares = ownShares(replica);
@@ -200,7 +200,7 @@ function start({ config, log, metrics, kube, budgets }: Process, etcd: Etcd, sha
     budgets,
     worksIn: (namespace) => namespaces.holds(namespace),
     mayWrite: (namespace) => refuseWithoutLease(mayWriteUntil(namespace)),
-    // An Event tells what has happened, also if its namespace has moved on since.
+    // An Event reports what has happened, so it is written even if another replica owns the namespace by now.
     events: createEventRecorder({ kube: unfenced, clock: monotonicClock, instance: config.identity }),
     log,
     metrics,
@@ -218,7 +218,7 @@ function start({ config, log, metrics, kube, budgets }: Process, etcd: Etcd, sha
   return { namespaces, clusters, all: [clusters, ...others] };
 }
 
-/** Agents run in the image of the operator. So Node and the agent are where they are in this process. */
+/** The image and command for agent Pods. Agents run in the operator's image, so Node and the agent have the same paths as in this process. */
 const agentsOf = ({ ownPod, agentImage, settings }: Config): AgentSource => ({
   command: [process.execPath, ...flagsOfAgents(process.execArgv), join(import.meta.dirname, 'agent.js')],
   pullSecrets: settings.etcdImagePullSecrets,
@@ -233,7 +233,7 @@ const etcdClient = (metrics: Metrics, kube: KubeClient) =>
     deadlines: { change: writeDeadlineMs },
   });
 
-/** Calls to etcd end within their own deadline, before another replica can have the namespace. */
+/** Throws unless a write can finish before another replica can own the namespace. Calls to etcd end within their own deadline. */
 function refuseWithoutLease(mayWriteUntil: number): void {
   if (mayWriteUntil - monotonicClock.now() < writeDeadlineMs) {
     throw new KubeError(
@@ -243,7 +243,10 @@ function refuseWithoutLease(mayWriteUntil: number): void {
   }
 }
 
-/** The operator tries the Lease every second, and a try takes at most 4 s. So without a new error for longer the Lease works again. */
+/**
+ * Logs Lease errors, and keeps the last one for /readyz. The operator tries the Lease every second, and a try takes at most 4 s. So after a longer time without
+ * a new error, the Lease works again.
+ */
 function leaseTrouble(log: Logger) {
   const lastsMs = 5_000;
   const isNews = onceUntilItChanges(monotonicClock);
@@ -259,7 +262,7 @@ function leaseTrouble(log: Logger) {
   };
 }
 
-/** For the kubelet. A replica without shares is ready, too. A replica that waits for CRDs, or lacks a necessary permission, is not. */
+/** The kubelet's probes. A replica without shards is ready, too. A replica that waits for CRDs, or lacks a necessary permission, is not. */
 const healthPages = (running: () => Running | undefined, crds: InstalledCRDs): Pages => ({
   '/healthz': () => checkPage(() => running()?.stuck()),
   '/readyz': () => checkPage(() => crds.trouble() ?? running()?.trouble()),

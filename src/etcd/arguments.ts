@@ -37,7 +37,7 @@ export interface EtcdOptions {
   readonly checkAtBoot: boolean;
   /** How often the leader compares the data of all members, such as `1h`. `0s`: never. Default: never, and each hour on 3.4. */
   readonly checkInterval?: string;
-  /** Bytes. A member that starts defragments its database first, if at least so many come back. Default: never. 3.4 never does. */
+  /** Bytes. A starting member defragments its database first, if that frees at least this much. Default: never. 3.4 never does. */
   readonly reclaimAtStart?: number;
 }
 
@@ -87,14 +87,15 @@ export function etcdArguments(member: MemberArguments): EtcdArguments {
 
 const nothing = { args: [], variables: {} };
 
-/** A check of the process on its metrics listener. The check needs no leader: an election must not kill members. */
+/** A kubelet probe of the etcd process, on its metrics listener. It needs no leader: an election must not kill members. */
 export type ProcessCheck =
   | { readonly type: 'HTTP'; readonly path: string; readonly port: number }
   | { readonly type: 'TCP'; readonly port: number };
 
 /**
- * The metrics listener opens after the log is replayed. Readiness cannot use the client port, because the port opens before the member serves
- * clients. A member that defragments its database answers no read, and must live on: a restart would begin the work again.
+ * The liveness and readiness probes for an etcd version. The metrics listener opens after the log is replayed. Readiness cannot use the client port, because
+ * the port opens before the member serves clients. A member that defragments its database answers no read, and must live on: a restart would begin the work
+ * again.
  */
 export function probesFor(version: string): { readonly liveness: ProcessCheck; readonly readiness: ProcessCheck } {
   const minor = minorOf(version);
@@ -108,28 +109,28 @@ const MiB = 1024 * 1024;
 export const largestQuota = 8 * 1024 * MiB; // etcd warns above 8 GiB: a larger file slows down start, snapshot and repair
 
 /**
- * The volume must hold two copies of the database. A defragmentation, or a snapshot from the leader, writes a second file.
- * The rest is for the log (five files of 64 MiB, and the next one). A tenth stays free for the file system,
- * and because the last write can exceed the quota.
+ * The backend quota for a volume of this size. The volume must hold two copies of the database: a defragmentation, or a snapshot from the leader, writes a
+ * second file. The rest is for the WAL (five files of 64 MiB, and the next one). A tenth stays free for the file system, and because the last write can exceed
+ * the quota.
  */
 export function quotaForVolume(volumeBytes: number): number {
   const quota = Math.min(largestQuota, mostQuota(volumeBytes) * 0.45);
   return quota < MiB ? Math.floor(quota) : Math.floor(quota / MiB) * MiB;
 }
 
-/** A volume whose members can have this quota. */
+/** The volume size that a member needs for this backend quota. */
 export function volumeForQuota(quotaBytes: number): number {
   const data = quotaBytes / 0.45;
   return roundedUp(Math.min(data + 512 * MiB, data / 0.75));
 }
 
-/** To whole GiB, or to 64 MiB below that: a size that people write. */
+/** Rounds up to whole GiB, or to 64 MiB below that: a size that people write. */
 export function roundedUp(bytes: number): number {
   const unit = bytes <= 1024 * MiB ? 64 * MiB : 1024 * MiB;
   return Math.ceil(bytes / unit) * unit;
 }
 
-/** The space of a volume without the log. */
+/** The space of a volume that remains after the reserve for the WAL. */
 export const mostQuota = (volumeBytes: number): number => volumeBytes - Math.min(512 * MiB, volumeBytes / 4);
 
 function identity(member: MemberArguments): Arguments {
@@ -172,7 +173,7 @@ function autoCompaction({ mode, period, revisions }: EtcdOptions['autoCompaction
 
 interface Checks {
   readonly atBoot: Readonly<Record<string, string>>;
-  /** The name of the interval. */
+  /** The name of the flag for the periodic check's interval. */
   readonly interval: string;
   readonly defaultInterval?: string;
 }
@@ -184,7 +185,7 @@ const experimental: Checks = {
 
 const bootGate = 'InitialCorruptCheck=true';
 
-/** 3.6 accepts both forms, but not together. */
+/** The corruption check flags from 3.6 on. 3.6 accepts both forms, but not together. */
 const plain: Checks = { atBoot: { 'feature-gates': bootGate }, interval: 'corrupt-check-time' };
 
 const checks: Readonly<Record<Minor, Checks>> = {
@@ -203,7 +204,7 @@ const integrityChecks = (
   return { ...(checkAtBoot ? atBoot : {}), ...(every === '0s' ? {} : { [interval]: every }) };
 };
 
-/** Before 3.6 the default is 100,000. Until its first raft snapshot, a member compares nothing at boot. */
+/** The default of `snapshot-count`. Before 3.6 etcd's own is 100,000, and until its first raft snapshot, a member compares nothing at boot. */
 function snapshots(minor: Minor, { snapshotCount, leadsTo37 }: EtcdOptions): Readonly<Record<string, string>> {
   if (snapshotCount !== undefined) return {};
   if (minor === '3.4' || minor === '3.5') return { 'snapshot-count': '10000' };
@@ -250,14 +251,14 @@ export function withoutBootCheck(variables: Variables): Variables {
 
 const thresholds = Object.keys(asVariables({ [threshold]: '', [`experimental-${threshold}`]: '' }));
 
-/** The member defragments its database when it starts, if enough comes back. */
+/** Whether the member defragments its database when it starts, provided that this frees enough space. */
 export const defragmentsAtStart = (variables: Variables): boolean =>
   thresholds.some((name) => variables[name] !== undefined);
 
 export const withoutDefragmentation = (variables: Variables): Variables =>
   Object.fromEntries(Object.entries(variables).filter(([name]) => !thresholds.includes(name)));
 
-/** Keeps arguments with an empty value or zero, and drops undefined ones. */
+/** Formats flags as `--name=value`. Keeps those with an empty value or zero, and drops undefined ones. */
 function written(args: Arguments): readonly string[] {
   return Object.entries(args).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}=${value}`]));
 }

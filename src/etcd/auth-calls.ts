@@ -9,7 +9,7 @@ import { etcdError } from './grpc-errors.ts';
 import { UnsupportedCall } from './rpc-versions.ts';
 import { seededPassword } from './seeded-password.ts';
 
-/** The entries that exist of these users and roles, and the names of all roles of EtcdUsers. */
+/** Reads the existing entries of these users and roles, and the names of all roles of EtcdUsers. */
 export async function readAuth(call: Call, names: AuthNames): Promise<readonly AuthEntry[]> {
   const listRoles = () => call.ask(Auth.method.roleList, {}).then((answer) => answer.roles);
   const [isOn, users, listed] = await Promise.all([
@@ -31,7 +31,7 @@ export async function readAuth(call: Call, names: AuthNames): Promise<readonly A
 
 const noNames: readonly string[] = [];
 
-/** Undefined if the cluster possibly has a member with etcd 3.4. */
+/** Calls AuthStatus. Undefined if the cluster possibly has a member with etcd 3.4. */
 export async function readAuthStatus(call: Call): Promise<AuthStatusResponse | undefined> {
   try {
     return await call.ask(Auth.method.authStatus, {});
@@ -44,7 +44,9 @@ export async function readAuthStatus(call: Call): Promise<AuthStatusResponse | u
 const isEnabled = async (call: Call): Promise<boolean> =>
   (await readAuthStatus(call))?.enabled ?? (await isEnabledByLogin(call));
 
-/** Works with each version: the login fails before it reaches the raft log. etcd logs a warning with this user name. */
+/**
+ * Whether authentication is on, found by a login that fails before it reaches the raft log. Works with each version. etcd logs a warning with this user name.
+ */
 export async function isEnabledByLogin(call: Call): Promise<boolean> {
   try {
     await call.ask(Auth.method.authenticate, { name: 'operator-asks-if-authentication-is-on' });
@@ -117,7 +119,7 @@ export const changeAuth = <K extends AuthEntry['kind']>(
   isWanted: boolean,
 ): Promise<unknown> => (isWanted ? adding : removing)[entry.kind](call, entry);
 
-/** `given`: a text is in base64. Absent: a random password. */
+/** Changes a user's password. `given` as a string is in base64. Absent: a random password. */
 export function setPassword(call: Call, name: string, given: string | SeededPassword | undefined): Promise<unknown> {
   const password = given === undefined ? randomPassword() : passwordOf(given);
   // With an empty password, etcd 3.4 accepts every login.

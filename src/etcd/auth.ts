@@ -1,6 +1,6 @@
 // Authentication of etcd as a list of entries: each one exists or not. Pure.
 
-/** Keys have one character for each byte, so every key fits into JSON. */
+/** The key range of a permission. Keys have one character for each byte, so every key fits into JSON. */
 export interface KeyRange {
   readonly key: string;
   /** The first key after the range. Empty: the range is one key. A zero byte: the range has no end. */
@@ -32,21 +32,21 @@ export interface AuthChange {
 /** The roles of EtcdUsers start with this. */
 export const accountRoles = 'etcdoperator.dev/user/';
 
-/** The role of a fence: this, and the ID of the cluster that takes over. As a name in `AuthNames`, it asks for all such roles. */
+/** The role of a fence is named with this prefix and the ID of the cluster that takes over. As a name in `AuthNames`, it asks for all such roles. */
 export const fenceRoles = 'etcdoperator.dev/replaced-';
 
-/** The roles that an answer has by their names alone. */
+/** Whether a read of the auth entries returns this role by name only, without its permissions. */
 export const isOnlyNamed = (role: string, { roles }: AuthNames): boolean =>
   role.startsWith(accountRoles) || (role.startsWith(fenceRoles) && roles.includes(fenceRoles));
 
-/** What the password of an EtcdUser follows from. */
+/** The inputs from which the password of an EtcdUser is derived. */
 export interface SeededPassword {
   readonly seed: string;
   readonly uid: string;
   readonly turn: number;
 }
 
-/** The names that a caller asks about. */
+/** The users and roles that a caller wants to read. */
 export interface AuthNames {
   readonly users: readonly string[];
   readonly roles: readonly string[];

@@ -4,7 +4,7 @@ import { inMiB, MiB } from '../values/size-of.ts';
 /** The default of gRPC. The metrics of etcd have about 0.2 MiB. */
 export const maxAnswerBytes = 4 * MiB;
 
-/** Throws a RangeError for a longer answer, which ends the stream. */
+/** Reads a stream as UTF-8. Throws a RangeError above `maxMemberResponseBytes`, which ends the stream. */
 export async function boundedText(chunks: AsyncIterable<Uint8Array>): Promise<string> {
   const parts: Uint8Array[] = [];
   let bytes = 0;

@@ -44,12 +44,12 @@ export class Call {
     return this.#connection.visit.token?.isStandIn === true;
   }
 
-  /** For a change of the client's own user, which ends its tokens. Also after a failure: etcd has possibly made the change. */
+  /** Awaits a change of the client's own user, then drops its tokens, which the change invalidates. Also after a failure: etcd has possibly made the change. */
   async changingUser(change: Promise<unknown>): Promise<void> {
     await change.finally(() => this.#connection.shared.session.reset());
   }
 
-  /** For a stream, right after `catchUp`: that call has logged in if the member asks for a user. */
+  /** The gRPC metadata for a stream. Use it right after `linearizableRead`: that call has logged in if the member asks for a user. */
   streamMetadata(needsLeader = false): Metadata {
     return metadataOf(this.#connection.visit.token?.value, needsLeader);
   }
@@ -62,7 +62,7 @@ export class Call {
     return known;
   }
 
-  /** Fails at once if the member knows no leader, instead of waiting for one. Throws `UnsupportedCall` if a member can be too old. */
+  /** Sends a unary RPC. Fails at once if the member knows no leader, instead of waiting for one. Throws `UnsupportedCall` if a member can be too old. */
   async ask<I extends DescMessage, O extends DescMessage>(
     method: DescMethodUnary<I, O>,
     request: MessageInitShape<I>,
@@ -129,8 +129,8 @@ export class Call {
 }
 
 /**
- * A login outlasts a short deadline, so the next call has its token. It needs a bcrypt and the raft log. The time counts from when the password
- * is sent: a busy Kubernetes can need longer than this for the Secret.
+ * The least time that a login gets. It outlasts a short deadline, so the next call has its token. A login needs a bcrypt and the raft log. The time counts from
+ * when the password is sent: a busy Kubernetes can need longer than this for the Secret.
  */
 const loginMs = 5_000;
 

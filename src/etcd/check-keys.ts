@@ -6,14 +6,14 @@ export const checkPrefix = 'etcdoperator.dev/check/';
 
 const all = { key: Buffer.from(checkPrefix), rangeEnd: Buffer.from(checkPrefix.replace(/\/$/, '0')) };
 
-/** A request for 60,000 keys makes all other writers wait for a second. */
+/** Keys deleted in one request. A request for 60,000 keys makes all other writers wait for a second. */
 export const keysAtOnce = 1_000;
 
-/** Linearizable. */
+/** Counts the keys of a performance check, with a linearizable read. */
 export const countCheckKeys = async (call: Call): Promise<number> =>
   Number((await call.ask(KV.method.range, { ...all, countOnly: true })).count);
 
-/** Shorter than the deadline of the whole call. */
+/** How long one call keeps deleting. Shorter than the deadline of the whole call. */
 const deletingMs = 2_000;
 
 export async function deleteCheckKeys(call: Call): Promise<void> {

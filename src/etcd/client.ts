@@ -29,7 +29,7 @@ export interface EtcdSettings {
   readonly deadlines?: Partial<Deadlines>;
 }
 
-/** Milliseconds. */
+/** The deadlines of calls to etcd and the timers of connections, in milliseconds. */
 export interface Deadlines {
   readonly read: number;
   readonly change: number;
@@ -39,7 +39,7 @@ export interface Deadlines {
   readonly glance: number;
   /** After this time without any answer, a new connection replaces the old one. */
   readonly silence: number;
-  /** So often, a new connection shows whether a member with TLS still lets clients in. */
+  /** The interval at which a new connection checks that a member with TLS still lets clients in. */
   readonly anew: number;
 }
 
@@ -56,7 +56,7 @@ const defaultDeadlines: Deadlines = {
   // TCP keeps the connection to a lost host for minutes, even after the host returned.
   // Not shorter: gRPC cannot cancel a connection attempt, so each new one leaves a socket open for a while.
   silence: 10_000,
-  // Every second pass over a healthy cluster.
+  // Every second reconcile of a healthy cluster.
   anew: 9_000,
 };
 
@@ -277,7 +277,10 @@ class EtcdClient implements Etcd {
     });
   }
 
-  /** gRPC repeats a failed connect until a member serves. Without a leader, a member accepts connections, but serves no client. */
+  /**
+   * Whether to replace the connection after this error. gRPC repeats a failed connect until a member serves. Without a leader, a member accepts connections,
+   * but serves no client.
+   */
   #isUseless({ answeredAt }: Connection, { code }: EtcdError): boolean {
     if (code === 'ConnectionRefused' || code === 'ConnectionEnded') return true;
     return code === 'DeadlineExceeded' && Date.now() - answeredAt >= this.#deadlines.silence;
@@ -304,5 +307,5 @@ const hasCode = (error: unknown, code: EtcdCode): boolean => error instanceof Et
 const emptyRange = { key: new Uint8Array([2]), rangeEnd: new Uint8Array([1]) };
 const writersAtOnce = 200;
 
-/** Shorter than the deadline of the whole call. */
+/** How long one call of `writeEntries` keeps writing. Shorter than the deadline of the whole call. */
 const writingMs = 2_500;

@@ -9,7 +9,7 @@ import { Session, Visit, type Door } from './login.ts';
 import { logIn } from './login-calls.ts';
 import { connectAnew, type NewConnection } from './new-connection.ts';
 
-/** From the Status of the member at the other end. */
+/** The IDs and version of the member at the other end, from its Status. */
 export interface Identity {
   readonly clusterID: bigint;
   readonly memberID: bigint;
@@ -19,7 +19,7 @@ export interface Identity {
 /** What the connections to the members of one cluster share. */
 export interface Shared {
   readonly session: Session;
-  /** In place of those of the certificate, so also without TLS. Only for an etcd of others that has no https. */
+  /** Credentials that replace those of the certificate, so they also apply without TLS. Only for an external etcd that has no https. */
   readonly logins?: Certificate['logins'];
   /** The voter that has answered last. */
   voter?: Client;
@@ -44,7 +44,7 @@ export class Connection {
     this.client = new Client(target(at), credentialsOf(certificate), { ...options(at.serverName), ...more });
   }
 
-  /** Undefined for a client without a password. `deadline` gives a time in milliseconds, for each login. */
+  /** How to log in at this member. Undefined for a client without a password. `deadline` gives a time in milliseconds, for each login. */
   door({ clusterID }: Endpoint, deadline: () => number): Door | undefined {
     const logins = this.#logins;
     return logins && { clusterID, logins, logIn: (login) => logIn(this.client, this.shared.voter, login, deadline()) };
@@ -70,7 +70,7 @@ export class Connection {
     if (this.#isRetired && this.#calls === 0) this.client.close();
   }
 
-  /** Undefined before the first Status and after the connection is lost: the next connection can lead to another member. */
+  /** The cached identity of the member. Undefined before the first Status and after the connection is lost: the next one can lead to another member. */
   get identity(): Identity | undefined {
     return this.#identity;
   }
@@ -87,10 +87,13 @@ export class Connection {
   }
 }
 
-/** A connection keeps its certificate, and needs it again after a restart of the member. Certificates and CAs are renewed earlier than this. */
+/**
+ * A TLS connection is replaced at this age. It keeps its certificate, and needs it again after a restart of the member. Certificates and CAs are renewed
+ * earlier than this.
+ */
 const secureForMs = 600_000;
 
-/** Up to so many clusters with TLS, each member gets its new connection: about 30 handshakes a second. */
+/** Up to this many clusters with TLS, each member is probed with a new connection in each interval: about 30 handshakes a second. */
 const fewClusters = 100;
 
 interface Open {
@@ -102,11 +105,11 @@ interface Open {
   triedAt: number;
 }
 
-/** The members of a cluster with TLS. */
+/** The connections to the members of one cluster with TLS. */
 interface Group {
   readonly shared: Shared;
   readonly members: Set<Open>;
-  /** When the last of them was tried. */
+  /** When one of the members was last probed. */
   triedAt: number;
 }
 
@@ -150,7 +153,10 @@ export class Connections {
     return group;
   }
 
-  /** A handshake costs as much as two calls, and the members of a cluster show the same certificate. So in a large fleet they take turns. */
+  /**
+   * Whether to probe this member with a new TLS connection now. A handshake costs as much as two calls, and the members of a cluster show the same certificate.
+   * So in a large fleet they are probed in rotation.
+   */
   #hasTurn({ certificate, group, triedAt }: Open): boolean {
     const isDue = (since: number, turns: number) => Math.abs(Date.now() - since) >= turns * this.#anewMs;
     if (certificate === undefined) return false;
@@ -158,14 +164,17 @@ export class Connections {
     return isDue(group.triedAt, 1) && isDue(triedAt, group.members.size);
   }
 
-  /** What one member refuses, the others probably refuse too. */
+  /** Probes one member, and all members of its cluster if TLS fails: what one member refuses, the others probably refuse too. */
   async #doubt(open: Open): Promise<void> {
     const { group } = open;
     group.triedAt = Date.now();
     if ((await this.#try(open)) === 'Refused') await Promise.all([...group.members].map((each) => this.#try(each)));
   }
 
-  /** An open connection outlives a certificate that no client accepts. So it ends when a new one fails: calls then fail as those of clients do. */
+  /**
+   * Tries a new TLS connection, and retires the open one if that fails: calls then fail as those of clients do. Otherwise an open connection would outlive a
+   * certificate that no client accepts.
+   */
   async #try(open: Open): Promise<NewConnection['kind'] | undefined> {
     if (open.certificate === undefined) return undefined;
     open.triedAt = Date.now();
@@ -174,13 +183,13 @@ export class Connections {
     return kind;
   }
 
-  /** The next call opens a new connection. */
+  /** Removes the connection from the pool. The next call opens a new one. */
   retire(connection: Connection): void {
     for (const [key, each] of this.#open) if (each.connection === connection) this.#remove(key, each);
     connection.retire();
   }
 
-  /** Running calls fail. */
+  /** Closes the connections to the matching hosts at once. Running calls fail. */
   close(isMeant: (host: string) => boolean = () => true): void {
     for (const [key, open] of this.#open) {
       if (!isMeant(open.at.host)) continue;
@@ -202,7 +211,7 @@ function target({ host, port = clientPort }: Endpoint): string {
   return family === 6 ? `ipv6:[${host}]:${port}` : `ipv4:${host}:${port}`;
 }
 
-/** For calls that carry no data. The author of an EtcdCluster chooses its image, and so what its members answer. */
+/** Limits the response size, for calls that carry no data. The author of an EtcdCluster chooses its image, and so what its members answer. */
 const boundedAnswers: ClientOptions = { 'grpc.max_receive_message_length': maxAnswerBytes };
 
 function options(serverName: string): ClientOptions {

@@ -1,7 +1,7 @@
-// Whether the database of a member of a copy has room for the writes after a takeover. etcd compares the size of the file with the quota, and
-// the file never shrinks by itself. A copy is fed also above its quota, so nothing else notices that it is full. Pure.
+// Whether the database of a standby member has room for the writes after a takeover. etcd compares the size of the file with the quota, and the file never
+// shrinks by itself. Replication continues above the quota, so nothing else notices that a standby is full. Pure.
 
-/** Bytes. */
+/** The size of a database file and the part in use, in bytes. */
 export interface Space {
   readonly dbSize: number;
   readonly dbSizeInUse: number;
@@ -9,12 +9,12 @@ export interface Space {
 
 export const isNearQuota = ({ dbSize }: Space, quota: number): boolean => dbSize >= 0.9 * quota;
 
-/** The first writes would raise the alarm NOSPACE. */
+/** Whether the database is so full that the first writes would raise the alarm NOSPACE. */
 export const isFull = ({ dbSize }: Space, quota: number): boolean => dbSize >= 0.98 * quota;
 
 /**
- * `sourceSize`: of the file of the source, which holds the same data. It counts because etcd reports pages that a compaction has freed only
- * after a later write.
+ * Whether the file is near the quota, and a defragmentation would free at least 5 % of it. `sourceSize`: of the file of the source, which holds the same data.
+ * It counts because etcd reports pages that a compaction has freed only after a later write.
  */
 export const needsDefragmentation = (space: Space, quota: number, sourceSize: number): boolean =>
   isNearQuota(space, quota) && space.dbSize - Math.min(space.dbSizeInUse, sourceSize) >= 0.05 * quota;

@@ -5,7 +5,7 @@ import { EtcdError } from '../errors.ts';
 import { oncePerObject } from '../values/memo.ts';
 import type { Endpoint } from './etcd.ts';
 
-/** What a client shows, and whom it trusts; all as PEM. */
+/** A client's certificate and key, and the CAs that it trusts; all as PEM. */
 export interface Identity {
   readonly authorities: string;
   readonly certificate: string;
@@ -17,22 +17,22 @@ export interface Identity {
 export interface Login {
   readonly user: string;
   readonly password: string;
-  /** For the case that etcd refuses the client's own password. */
+  /** A fallback, for the case that etcd refuses the client's own password. */
   readonly isStandIn?: boolean;
 }
 
 /** Finds the identity for a member that needs TLS. The answer can change: certificates are renewed. */
 export type FindIdentity = (secret: string) => Promise<Identity>;
 
-/** For tools that only know members without TLS. */
+/** A lookup that always fails, for tools that only know members without TLS. */
 export const unknownIdentity: FindIdentity = (secret) =>
   Promise.reject(new EtcdError('Unavailable', `the certificate in Secret ${secret} is unknown`));
 
-/** Undefined for a member without TLS. */
+/** Looks up the client identity for an endpoint. Undefined for a member without TLS. */
 export const identityFor = async (find: FindIdentity, { tls }: Endpoint): Promise<Identity | undefined> =>
   tls === undefined ? undefined : find(tls);
 
-/** Each of the CAs is trusted, as in Go. OpenSSL would ask for a root, which cert-manager often does not give. */
+/** The TLS context of an identity. Each of the CAs is trusted, as in Go. OpenSSL would ask for a root, which cert-manager often does not give. */
 export const contextOf = oncePerObject(({ authorities: ca, certificate: cert, key }: Identity): SecureContext =>
   createSecureContext({ ca, cert, key, allowPartialTrustChain: true }),
 );

@@ -4,7 +4,7 @@ import type { Endpoint } from './etcd.ts';
 export const toHex = (id: bigint): string => id.toString(16);
 export const fromHex = (id: string): bigint => BigInt(`0x${id}`);
 
-/** The address of a member, and the expected IDs in hexadecimal. */
+/** A member to call: its address, and the expected IDs in hexadecimal. */
 export interface Asked {
   readonly name: string;
   readonly host: string;
@@ -36,7 +36,7 @@ export const endpointOf = (a: Asked): Endpoint => ({
 export const allowedHost = (list: string): string | undefined =>
   list.split(',').find((name) => /^[\w.:*-]*$/.test(name));
 
-/** The same for the arguments of a member. Undefined without such a list. */
+/** The first usable name of `--host-whitelist` in a member's arguments. Undefined without such a list. */
 export function allowedHostIn(args: readonly string[]): string | undefined {
   const [list] = args.flatMap((arg) => /^--host-whitelist=(.*)$/s.exec(arg)?.[1] ?? []);
   return list === undefined ? undefined : allowedHost(list);

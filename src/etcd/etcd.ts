@@ -86,7 +86,7 @@ export interface MemberMetrics {
   readonly hasEmptyLog?: true;
 }
 
-/** How far a new member is. */
+/** How far a new member has caught up. */
 export interface Progress {
   /** Raft log entries that the member has applied, also by a raft snapshot. Zero: the member has no data yet. */
   readonly applied: number;
@@ -96,7 +96,7 @@ export interface Progress {
   readonly isCopying: boolean;
 }
 
-/** For a client without a user, while authentication is on. */
+/** What a client without a user can learn about a member while authentication is on. */
 export interface PublicFacts {
   /** Without revision, term and alarms. Only the leader names a leader. */
   readonly status: Status;
@@ -112,16 +112,16 @@ export interface DataHash {
   readonly compactRevision: bigint;
 }
 
-/** `NoLeader`: after its start, a member serves clients only when there is a leader. */
+/** Why a running member answers no client. `NoLeader`: after its start, a member serves clients only when there is a leader. */
 export type Silence = 'Defragmenting' | 'NoLeader';
 
-/** Each call has a deadline and fails with an EtcdError. No call is repeated here. */
+/** The etcd client. Each call has a deadline and fails with an EtcdError. No call is retried here. */
 export interface Etcd {
   /** `milliseconds`: a deadline for a member that possibly does not serve clients yet. */
   status(at: Endpoint, milliseconds?: number): Promise<Status>;
-  /** Linearizable: fails without quorum. On 3.4 the list itself is local, so the same member makes a linearizable read first. */
+  /** The member list. Linearizable: fails without quorum. On 3.4 the list itself is local, so the same member makes a linearizable read first. */
   members(at: Endpoint, milliseconds?: number): Promise<readonly Member[]>;
-  /** What needs no user. Fails without quorum, and where peers use TLS. */
+  /** Reads status and member list from the HTTP pages that need no user. Fails without quorum, and where peers use TLS. */
   withoutUser(at: Endpoint): Promise<PublicFacts>;
   /** Returns the new member, and the list that contains it. */
   addLearner(at: Endpoint, peerURL: string): Promise<{ readonly member: Member; readonly members: readonly Member[] }>;
@@ -143,15 +143,15 @@ export interface Etcd {
    */
   compact(at: Endpoint, revision: bigint): Promise<void>;
   /**
-   * Gives the unused space of the database file back to the disk. Meanwhile the member answers no client: up to 20 s for each GB. Resolves when
-   * this is done, or after some seconds while it goes on. Then `whySilent` says when it is done.
+   * Gives the unused space of the database file back to the disk. Meanwhile the member answers no client: up to 20 s for each GB. Resolves when this is done,
+   * or after some seconds while it goes on. Then `unresponsiveCause` says when it is done.
    */
   defragment(at: Endpoint): Promise<void>;
   /** Why a member answers no client, from its metrics listener. Undefined if there is another cause, or if the listener does not answer. */
   whySilent(at: Endpoint): Promise<Silence | undefined>;
   /**
-   * From the metrics listener. The client port is open before the member serves clients, so calls there wait for their deadline. Undefined if
-   * the listener does not answer.
+   * How far a new member has caught up, from its metrics listener. The client port is open before the member serves clients, so calls there wait for their
+   * deadline. Undefined if the listener does not answer.
    */
   progress(at: Endpoint): Promise<Progress | undefined>;
   /** Ends exactly this alarm. An alarm without a member is another one. */
@@ -167,17 +167,20 @@ export interface Etcd {
   cancelDowngrade(at: Endpoint): Promise<void>;
   /** Adds entries to the raft log that change no key and no revision. Stops after two seconds, possibly with fewer entries. */
   writeEntries(at: Endpoint, entries: number): Promise<void>;
-  /** Of the keys that a CheckPerformance writes. Linearizable. */
+  /** Counts the keys that a CheckPerformance writes. Linearizable. */
   countCheckKeys(at: Endpoint): Promise<number>;
-  /** In small steps. Stops after two seconds, possibly with keys left. */
+  /** Deletes these keys in small batches. Stops after two seconds, possibly with keys left. */
   deleteCheckKeys(at: Endpoint): Promise<void>;
-  /** The entries that exist of these users and roles, and the names of all roles of EtcdUsers. etcd writes each of these reads to its log, so they are not for every observation. */
+  /**
+   * Reads the existing entries of these users and roles, and the names of all roles of EtcdUsers. etcd writes each of these reads to its log, so they are not
+   * for every observation.
+   */
   authentication(at: Endpoint, names: AuthNames): Promise<readonly AuthEntry[]>;
   /** Adds the entry, or removes it. A new user gets a random password. A permission replaces another one for the same keys. */
   changeAuthentication(at: Endpoint, entry: AuthEntry, isWanted: boolean): Promise<void>;
   /** `password`: in base64, as Secrets have it. Absent: a random one. */
   setPassword(at: Endpoint, user: string, password?: string | SeededPassword): Promise<void>;
-  /** One that nobody can guess, and that etcd accepts. Asks no member. */
+  /** Generates a password that nobody can guess, and that etcd accepts. Calls no member. */
   randomPassword(): string;
   /** Closes the connections to a host whose Pod no longer exists. */
   forget(host: string): void;

@@ -41,7 +41,7 @@ interface Gated {
 /** What Go reads as true and as false. */
 const [yes, no] = [/^(1|t|T|true|True|TRUE)$/, /^(0|f|F|false|False|FALSE)$/];
 
-/** Without those that etcd does not start with. One variable has all gates, so no other text gets there. */
+/** Converts arguments to feature gates, without those that etcd does not start with. One variable has all gates, so no other text gets there. */
 function asGates(gated: readonly Gated[]): { readonly gates: readonly string[]; readonly refusals: readonly string[] } {
   const valid = gated.filter(({ value }) => yes.test(value) || no.test(value));
   const states = new Map(valid.map(({ gate, value }) => [gate, yes.test(value)]));

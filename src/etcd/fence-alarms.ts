@@ -1,14 +1,14 @@
 // The IDs in the CORRUPT alarms of a fence. etcd keeps one alarm for each ID, and refuses writes while any of them stands. Pure.
-// All IDs are hexadecimal. `copy` is the cluster ID of the copy that takes over.
+// All IDs are hexadecimal. `copy` is the cluster ID of the standby that takes over.
 import { hash } from '../values/hash.ts';
 
 const halfOf = (text: string): string => hash(text).slice(8);
 
-/** The alarm that only this attempt raises and ends. Its first half identifies the copy, and its second half the attempt. */
+/** The ID of the alarm that only this attempt raises and ends. Its first half identifies the standby, and its second half the attempt. */
 export const attemptAlarm = (copy: string, attempt: string): string =>
   `${halfOf(copy)}${halfOf(attempt)}`.replace(/^0+/, '');
 
 export const isAttemptAlarm = (copy: string, id: string): boolean => id.padStart(16, '0').startsWith(halfOf(copy));
 
-/** All attempts also share an alarm with the ID of the copy, which is the only one that earlier releases know. */
+/** Whether the alarm belongs to this standby's fence. All attempts also share an alarm with the standby's ID, the only one that earlier releases know. */
 export const isFenceAlarm = (copy: string, id: string): boolean => id === copy || isAttemptAlarm(copy, id);

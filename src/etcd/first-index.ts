@@ -3,15 +3,17 @@
 // Danger avoided: each call with a token of the earlier cluster waits until its deadline, so the client never logs in again.
 // Why the clock: docs/decisions/0023-restores.md
 
-/** With 10,000 entries a second, a log needs three years for this. */
+/** How far above a known index restored data starts if the clock is implausible. With 10,000 entries a second, a log needs three years for this. */
 export const indexLead = 1n << 40n;
 
-/** The clock reaches this in the year 2112. Metrics and the status hold indexes as floats, which are exact up to twice this value. */
+/**
+ * The highest plausible index from the clock, reached in the year 2112. Metrics and the status hold indexes as floats, which are exact up to twice this value.
+ */
 const maxClockIndex = 1n << 52n;
 
 /**
- * The time in microseconds: no log grows that fast, so it is above every earlier cluster, also above one that nobody remembers. If the clock is
- * not above `known`, it is wrong or an earlier one was, and the result is far above `known` instead.
+ * The raft index at which restored data starts. It is the time in microseconds: no log grows that fast, so it is above every earlier cluster, also above one
+ * that nobody remembers. If the clock is not above `known`, it is wrong or an earlier one was, and the result is far above `known` instead.
  * The lead is never added otherwise: it would put the index ahead of the clock, which a later restore possibly has as its only guide.
  */
 export function firstIndex(known: bigint, nowMs: number): bigint {

@@ -18,14 +18,14 @@ export function etcdError(what: string, error: unknown): EtcdError {
 /** OpenSSL puts its reason between numbers and the name of a source file. */
 const ofOpenSSL = /\w+:error:\w+:SSL routines:[^:]*:([^:]*).*/s;
 
-/** Removes times from a text: the same error must have the same text in every pass. Node also gives advice that only helps its developers. */
+/** Removes times from a message: the same error must have the same text in every reconcile. Node also gives advice that only helps its developers. */
 const steady = (words: string): string =>
   words
     .replace(/; if the root CA is installed locally, .*$/s, '')
     .replace(/^Deadline exceeded after .*$/s, 'no answer within the deadline')
     .replace(/ \(\d{4}-\d\d-\d\dT[\d:.]+Z\)/g, '');
 
-/** gRPC hides the cause in `No connection established. Last error: Error: connect ECONNREFUSED …. Resolution note: `. */
+/** Extracts the cause, which gRPC hides in `No connection established. Last error: Error: connect ECONNREFUSED …. Resolution note: `. */
 const plain = (details: string): string =>
   details
     .replace(/^etcdserver: /, '')
@@ -74,7 +74,9 @@ function codeOfWords(words: string): EtcdCode | undefined {
   return exactWords.get(words) ?? refusedCode(words);
 }
 
-/** The host answers that nothing listens on the port, or accepts the connection first. A lost or disconnected host does not answer. */
+/**
+ * The code for a host that answers that nothing listens on the port, or accepts the connection and then ends it. A lost or disconnected host does not answer.
+ */
 function refusedCode(words: string): EtcdCode | undefined {
   if (/\bconnect ECONNREFUSED\b/.test(words)) return 'ConnectionRefused';
   return /\b(?:certificate|TLS|SSL)\b|\bECONNRESET\b|^Failed to connect$/i.test(words) ? 'ConnectionEnded' : undefined;

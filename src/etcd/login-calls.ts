@@ -14,7 +14,7 @@ export function metadataOf(token: string | undefined, needsLeader: boolean): Met
   return metadata;
 }
 
-/** A learner accepts no login, but the token of one at a voter. */
+/** Logs in and returns the token. Undefined for a wrong password or a user without the role root. A learner accepts no login, but a token from a voter. */
 export async function logIn(
   member: Client,
   voter: Client | undefined,

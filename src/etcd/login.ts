@@ -7,26 +7,27 @@ import { etcdError } from './grpc-errors.ts';
 
 export interface Token {
   readonly value: string;
-  /** The client got in with another password than its own. */
+  /** The client logged in with a fallback password, not its own. */
   readonly isStandIn: boolean;
 }
 
+/** How a client logs in at one member. */
 export interface Door {
   /** A token of another cluster would wait for an index that this cluster does not have. */
   readonly clusterID: bigint | undefined;
-  /** In the order in which they are tried. */
+  /** The credentials, in the order in which they are tried. */
   logins(): Promise<readonly Login[]>;
-  /** Undefined: the password is wrong, or its user lacks the role root. */
+  /** Returns the token. Undefined: the password is wrong, or its user lacks the role root. */
   logIn(login: Login): Promise<string | undefined>;
 }
 
-/** So long, a password that etcd has refused is not sent again. */
+/** For this long, a password that etcd has refused is not sent again. */
 const refusedMs = 60_000;
 
-/** So long, a member that has refused a new token causes no other login. */
+/** For this long, a member that has refused a new token causes no other login. */
 const restMs = 10_000;
 
-/** One client at all members of a cluster: a token works at each member that ran when it was made. */
+/** The tokens of one client for all members of a cluster: a token works at each member that ran when it was made. */
 export class Session {
   readonly now: () => number;
   #newest: { readonly token: Token; readonly clusterID: bigint | undefined } | undefined;
@@ -40,7 +41,7 @@ export class Session {
     this.now = now;
   }
 
-  /** After a change of the user, the next call logs in again. */
+  /** Drops all tokens after a change of the user. The next call logs in again. */
   reset(): void {
     this.#newest = undefined;
     this.#valid = new WeakSet();
@@ -50,13 +51,13 @@ export class Session {
   readonly keeps = (token: Token | undefined): Token | undefined =>
     token && this.#valid.has(token) ? token : undefined;
 
-  /** A token that a login at another member has brought. */
+  /** The newest token of this cluster, from a login at another member, unless it is `ended`. */
   otherThan(ended: Token | undefined, door: Door): Token | undefined {
     const { token, clusterID } = this.#newest ?? {};
     return token !== ended && clusterID === door.clusterID ? token : undefined;
   }
 
-  /** One at a time, so calls that wait get the token of the first. Undefined: authentication is off. */
+  /** Gets a new token. Logins run one at a time, so calls that wait get the token of the first. Undefined: authentication is off. */
   renew(ended: Token | undefined, door: Door): Promise<Token | undefined> {
     const next = this.#turn.then(() => this.otherThan(ended, door) ?? this.#logIn(door).catch(unlessOff));
     this.#turn = next.catch(() => undefined);
@@ -98,7 +99,7 @@ function unlessOff(error: unknown): undefined {
   throw error;
 }
 
-/** One client at one member. It keeps the token that works there: for a newer one, a member that is behind or cut off would wait. */
+/** One client at one member. It keeps the token that works there: for a newer one, a member that lags or is cut off would wait. */
 export class Visit {
   readonly #session: Session;
   #token: Token | undefined;
@@ -108,7 +109,7 @@ export class Visit {
     this.#session = session;
   }
 
-  /** What the member has accepted last. */
+  /** The token that the member has accepted last. */
   get token(): Token | undefined {
     return this.#session.keeps(this.#token);
   }
@@ -118,7 +119,7 @@ export class Visit {
     this.#token = this.#session.otherThan(undefined, door) ?? (await this.#renew(undefined, door));
   }
 
-  /** Repeats the request only after a refusal of its token. etcd has then done nothing, so this is safe for every request. */
+  /** Sends a request, and logs in if necessary. Repeats it only after a refusal of its token: etcd has then done nothing, so this is safe for every request. */
   async send<T>(door: Door, request: (token: Token | undefined) => Promise<T>): Promise<T> {
     let { token } = this;
     let isRenewed = false;
@@ -138,7 +139,10 @@ export class Visit {
     }
   }
 
-  /** Early patches of 3.4 accept no token after a raft snapshot, also not for the question about the role that ends a login. */
+  /**
+   * Gets a new token, unless the member has just refused one. Early patches of 3.4 accept no token after a raft snapshot, not even for the role check that ends
+   * a login.
+   */
   async #renew(ended: Token | undefined, door: Door): Promise<Token | undefined> {
     try {
       if (Math.abs(this.#session.now() - this.#refusedAt) >= restMs) return await this.#session.renew(ended, door);
@@ -150,7 +154,9 @@ export class Visit {
   }
 }
 
-/** Up to 3.5, some calls answer with the words of etcd's inner package. With the role root, a client is denied nothing. */
+/**
+ * The errors that mean an invalid token. Up to 3.5, some calls answer with the text of etcd's inner package. With the role root, a client is denied nothing.
+ */
 const endedToken = /invalid auth token|revision (?:of auth store|in header) is old|permission denied/;
 
 function asksForLogin(error: unknown, token: Token | undefined): boolean {

@@ -30,14 +30,17 @@ export async function fetchMemberMetrics(
   return { ...told, ...(clusterVersion === undefined ? {} : { clusterVersion }) };
 }
 
-/** All other listeners hang during a defragmentation, and without a leader after the start. */
+/** Why a member answers no client, from its metrics. All other listeners hang during a defragmentation, and without a leader after the start. */
 export async function fetchSilence(at: Endpoint, milliseconds: number): Promise<Silence | undefined> {
   const page = await fetchPage({ at, port: at.metricsPort ?? metricsPort, path: '/metrics' }, milliseconds);
   if (isDefragmenting(page)) return 'Defragmenting';
   return /^etcd_server_has_leader 0$/m.test(page) ? 'NoLeader' : undefined;
 }
 
-/** Before 3.4.18, only the count of calls says so. For etcd, a call lasts until the work is done, also if the client has given up. */
+/**
+ * Whether the metrics show a running defragmentation. Before 3.4.18, only the count of calls says so. For etcd, a call lasts until the work is done, also if
+ * the client has given up.
+ */
 function isDefragmenting(metrics: string): boolean {
   const inflight = /^etcd_disk_defrag_inflight (\S+)$/m.exec(metrics)?.[1];
   if (inflight !== undefined) return inflight === '1';
@@ -139,7 +142,7 @@ export async function fetchAnswer(wanted: Wanted, milliseconds: number) {
   }
 }
 
-/** etcd takes brackets and port off, and compares the rest with `host-whitelist`. */
+/** The Host header for a member with `host-whitelist`. etcd takes brackets and port off, and compares the rest with that list. */
 function hostOf({ allowedHost: name }: Endpoint, port: number): Readonly<Record<string, string>> {
   if (name === undefined) return {};
   return { host: `${name.includes(':') ? `[${name}]` : name}:${String(port)}` };

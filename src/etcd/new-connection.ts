@@ -1,4 +1,4 @@
-// What a client gets that connects now. etcd reads its certificate for each new connection, so an open one says nothing about that.
+// Probes a member with a new TLS connection. etcd reads its certificate for each new connection, so an open one says nothing about what a new client gets.
 import { get } from 'node:https';
 import { TLSSocket } from 'node:tls';
 import { isNativeError } from 'node:util/types';
@@ -16,7 +16,7 @@ export type NewConnection =
 
 const answerMs = 3_000;
 
-/** With a request: in TLS 1.3, a client hears only at its first read that its certificate is refused. */
+/** Opens a new TLS connection and requests /version: in TLS 1.3, a client learns only at its first read that its certificate is refused. */
 export function connectAnew(
   { host, port = clientPort, serverName }: Endpoint,
   identity: Identity,
@@ -32,7 +32,7 @@ export function connectAnew(
   }).catch(failed);
 }
 
-/** Errors of the network, and the end of our own patience. */
+/** The codes of network errors, and of our own timeout. */
 const silences =
   /^(?:ABORT_ERR|ECONNREFUSED|ETIMEDOUT|E(?:HOST|NET)(?:UNREACH|DOWN)|EADDRNOTAVAIL|EMFILE|EPERM|EACCES)$/;
 

@@ -13,8 +13,8 @@ export interface Voters {
 }
 
 /**
- * A learner that has caught up becomes a voter. Quorum must then survive the loss of the new voter, or of one more healthy voter.
- * With two voters that is impossible: the step is allowed, and a third voter must follow soon.
+ * Whether a learner that has caught up may become a voter. Quorum must then survive the loss of the new voter, or of one more healthy voter. With two voters
+ * that is impossible: the step is allowed, and a third voter must follow soon.
  */
 export function mayPromote({ voters, healthy }: Voters): boolean {
   const after = { voters: voters + 1, healthy: healthy + 1 };
@@ -25,15 +25,15 @@ export function mayPromote({ voters, healthy }: Voters): boolean {
 /** Which voters must be connected before etcd accepts a learner. Older patches want all of them. */
 export type ConnectionRule = 'all' | 'quorum';
 
-/** A learner does not change quorum. This is etcd's own condition, so that etcd does not refuse the learner. */
+/** Whether etcd accepts a new learner. A learner does not change quorum: this is etcd's own condition. */
 export function mayAddLearner({ voters, healthy }: Voters, rule: ConnectionRule): boolean {
   if (voters === 1 || rule === 'all') return healthy === voters && healthy >= 1;
   return healthy >= quorum(voters + 1);
 }
 
 /**
- * A voter is removed. If the voter is down, the others must have quorum. If the voter is healthy, quorum must survive the loss of
- * one more. With one or two voters left that is impossible: the step is allowed while all of them are healthy.
+ * Whether a voter may be removed. If the voter is down, the others must have quorum. If the voter is healthy, quorum must survive the loss of one more. With
+ * one or two voters left that is impossible: the step is allowed while all of them are healthy.
  */
 export function mayRemoveVoter({ voters, healthy }: Voters, isHealthy: boolean): boolean {
   const after = { voters: voters - 1, healthy: healthy - Number(isHealthy) };

@@ -5,7 +5,7 @@ import type { KeyRange } from './auth.ts';
 const endOf = ({ key, rangeEnd }: KeyRange): string | undefined =>
   rangeEnd === '\0' ? undefined : rangeEnd === '' ? `${key}\0` : rangeEnd;
 
-/** Each key of the range is in one of the others. A range without keys is in none. */
+/** Whether each key of the range is in one of the others. False for a range without keys. */
 export function isWithin(range: KeyRange, others: readonly KeyRange[]): boolean {
   const end = endOf(range);
   if (end !== undefined && end <= range.key) return false;

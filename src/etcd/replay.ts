@@ -2,7 +2,7 @@
 import { peerPort } from './arguments.ts';
 import { proofURL, restoreCommand, restorePaths, securedCommand, type RestoreCommand } from './restore.ts';
 
-/** `host`: the loopback address. */
+/** The peer URLs of the replay etcd and of the agent (`ownURL`). `host`: the loopback address. */
 export const replayURLs = (host: string) =>
   ({ peerURL: `http://${host}:${peerPort}`, ownURL: `http://${host}:${peerPort + 2}` }) as const;
 
@@ -28,6 +28,6 @@ export function prepareCommand({ version, folder, copy }: ReplayingMember): Rest
 
 export function replayCommand({ copy }: Pick<ReplayingMember, 'copy'>): Omit<RestoreCommand, 'program'> {
   const { args, variables } = securedCommand(name, restorePaths(copy).data, copy);
-  // The agent minds the quota. Old minors would keep 100,000 entries in memory.
+  // The agent enforces the quota. Old minors would keep 100,000 entries in memory.
   return { args: [...args, '--quota-backend-bytes=-1', '--snapshot-count=10000', '--max-wals=1'], variables };
 }

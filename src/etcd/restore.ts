@@ -11,15 +11,15 @@ export interface RestoredMember {
   readonly peerURL: string;
   /** All voters of the new cluster. Default: only this member. */
   readonly voters?: readonly { readonly name: string; readonly peerURL: string }[];
-  /** Of the new cluster. Each restore has another one, so members of the old cluster are strangers. */
+  /** The cluster token. Each restore has another one, so members of the old cluster cannot join the new one. */
   readonly token: string;
   /** As in the tasks of the agent. */
   readonly folder: string;
-  /** Clients that watch from an old revision then notice the restore. 0: none. Old patches of etcd skip none. */
+  /** How many revisions to skip, so that clients that watch from an old revision notice the restore. 0: none. Old patches of etcd skip none. */
   readonly revisionJump: number;
 }
 
-/** The names in the folder of a restore. */
+/** The paths of the snapshot file and the data directory in the folder of a restore. */
 export const restorePaths = (folder: string) =>
   ({ snapshot: `${folder}/snapshot.db`, data: `${folder}/data` }) as const;
 
@@ -50,7 +50,9 @@ export function restoreCommand(member: RestoredMember): RestoreCommand {
   };
 }
 
-/** The tool of 3.4.16 fails unless DNS knows the peer URL. That of 3.4.31 does not ask, and the patches between count as the older one. */
+/**
+ * Whether the restore tool fails unless DNS knows the peer URL. That of 3.4.16 does, that of 3.4.31 does not, and the patches between count as the older one.
+ */
 export const resolvesPeerURL = (version: string): boolean =>
   minorOf(version) === '3.4' && !isAtLeast(version, '3.4.31');
 
@@ -71,19 +73,19 @@ export const withJumpWarning = (message: string, restored: Restored | undefined)
     ? message
     : `${message} Etcd ${restored.version} cannot skip revisions, so restart the clients that watch keys.`;
 
-/** What starts the restored data for a comparison. */
+/** The command that starts an isolated etcd on the restored data, to verify it by comparison. */
 export const proofCommand = ({
   name,
   folder,
 }: Pick<RestoredMember, 'name' | 'folder'>): Omit<RestoreCommand, 'program'> =>
   aloneCommand(name, restorePaths(folder).data, 'http:');
 
-/** The name in the certificate of the copy. */
+/** The name in the certificate of the isolated etcd that runs on a copy of the data. */
 export const copyServerName = 'localhost';
 
 /**
- * What starts the copy of a member whose cluster has lost its quorum. This etcd removes all other members from the copy, so it needs none of
- * them. Never for the data of a member: if the others return, two clusters with the same ID serve, and acknowledged writes disappear.
+ * The command that starts etcd on a copy of a member's data after a loss of quorum. This etcd removes all other members from the copy, so it needs none of
+ * them. Never for the member's own data: if the others return, two clusters with the same ID serve, and acknowledged writes disappear.
  * The agent has put its certificate into the copy. With authentication, etcd knows the agent only by that.
  */
 export function forcedCommand({ name, copy }: { readonly name: string; readonly copy: string }) {
@@ -91,7 +93,7 @@ export function forcedCommand({ name, copy }: { readonly name: string; readonly 
   return { args: [...args, '--force-new-cluster'], variables };
 }
 
-/** `identity`: the folder with the certificate of the agent. */
+/** The command of an isolated etcd that requires client certificates. `identity`: the folder with the certificate of the agent. */
 export function securedCommand(name: string, dataDir: string, identity: string): Omit<RestoreCommand, 'program'> {
   const { args, variables } = aloneCommand(name, dataDir, 'https:');
   const { authorities, certificate, key } = identityPaths(identity);
@@ -99,7 +101,7 @@ export function securedCommand(name: string, dataDir: string, identity: string):
   return { args: [...args, ...secured, '--client-cert-auth'], variables };
 }
 
-/** No client and no other member can reach this etcd. On an empty disk, it does not start. */
+/** The command of an etcd on loopback, which no client and no other member can reach. On an empty disk, it does not start. */
 const aloneCommand = (name: string, dataDir: string, scheme: 'http:' | 'https:'): Omit<RestoreCommand, 'program'> => ({
   args: [
     `--name=${name}`,

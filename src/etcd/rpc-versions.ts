@@ -1,4 +1,4 @@
-// The cluster version that each RPC requires. `Call.ask` enforces this table, and an RPC without a row does not compile. Pure.
+// The cluster version that each RPC requires. `MemberCall.request` enforces this table, and an RPC without a row does not compile. Pure.
 // Danger avoided: a newer member puts a request into the raft log, and each older member panics on that entry, also after a restart.
 // Before you add an RPC or a field of a request, read docs/decisions/0042-calls-across-versions.md.
 import { EtcdError } from '../errors.ts';
@@ -56,7 +56,7 @@ const requiredVersions: Readonly<Record<string, ClusterVersion>> = {
 export const isSafeWith34 = ({ localName }: { readonly localName: string }): boolean =>
   requiredVersions[localName] === '3.4';
 
-/** Agents of earlier releases send AuthStatus to each member with 3.5, whatever the other members run. */
+/** Whether this version panics on an AuthStatus entry. Agents of earlier releases send that to each member with 3.5, whatever the other members run. */
 export const panicsOnAuthStatus = (version: string): boolean => !isAtLeast(version, '3.4.31');
 
 /** The request was not sent, because the cluster possibly has a member with etcd 3.4. */

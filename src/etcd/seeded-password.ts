@@ -1,7 +1,7 @@
-// The password of an EtcdUser follows from the seed of its cluster. One password tells nothing about the seed, or about another one.
+// Derives the password of an EtcdUser from the seed of its cluster. One password tells nothing about the seed, or about another one.
 import { createHmac } from 'node:crypto';
 
-/** `seed`: as its Secret has it, in base64. `uid`: of the EtcdUser. */
+/** `seed`: as its Secret has it, in base64. `uid`: of the EtcdUser. `turn`: the rotation counter. */
 export const seededPassword = (seed: string, uid: string, turn: number): string =>
   createHmac('sha256', seed)
     .update(`${uid}/${String(turn)}`)

@@ -17,7 +17,7 @@ export interface SnapshotStream {
   cancel(): void;
 }
 
-/** `behindMs`: how much longer than usual the member can need to catch up. */
+/** Opens the snapshot stream of a member. `behindMs`: how much longer than usual a lagging member can need to catch up. */
 export type OpenSnapshot = (at: Endpoint, behindMs?: number) => Promise<SnapshotStream>;
 
 /** How much longer etcd can need to read a database of this size, for a hash or at its start. A fast machine needs a tenth of this. */
@@ -25,7 +25,7 @@ export const readingMs = (bytes: number): number => Math.floor(bytes / 2 ** 30) 
 
 const readMs = 10_000;
 
-/** The default of 64 KiB makes the member wait for us. */
+/** A window of 1 MiB: the default of 64 KiB makes the member wait for us. */
 const window = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
 /** `findIdentity`: for members that need TLS. */

@@ -85,7 +85,7 @@ function clientArguments({ client, clientFolder, clientAuthorities, requireCerti
 }
 
 /**
- * Peers are checked by name only. By default etcd also compares the address of a peer with DNS. After a new Pod, DNS has the old address for
+ * The option that makes etcd check peers by name only. By default it also compares the address of a peer with DNS. After a new Pod, DNS has the old address for
  * a while, and the other members would refuse this one.
  */
 export function peerCheckOptions(version: string): Readonly<Record<string, string>> {

@@ -14,7 +14,7 @@ export interface Tracing {
 
 export const canTrace = (version: string): boolean => isAtLeast(version, '3.5.0');
 
-/** Under the names that this version has. None for 3.4. */
+/** The tracing variables, under the names that this version has. None for 3.4. */
 export function tracingVariables(version: string, tracing: Tracing): Readonly<Record<string, string>> {
   const flags = {
     'enable-distributed-tracing': 'true',

@@ -10,7 +10,7 @@ export function pathTo(versions: readonly string[], target: string): readonly st
   return lowest === target && others.length === 0 ? [] : pathUp(lowest, others, target);
 }
 
-/** Members above the lowest version return to that version first. */
+/** The versions of a downgrade. Members above the lowest version return to that version first. */
 function pathDown(lowest: string, others: readonly string[], target: string): readonly string[] | undefined {
   const at = minorNumber(lowest) ?? 0;
   if (minorNumber(target) !== at - 1 || at === oldestDown) return undefined;
@@ -25,8 +25,8 @@ function pathUp(lowest: string, others: readonly string[], target: string): read
 }
 
 /**
- * The newest known patch, unless a member already has an older one that can go up. So a new operator with a newer table
- * ends the step that the last one began: no member restarts twice, and no node needs another image for it.
+ * The patch at which an upgrade passes through a minor: the newest known one, unless a member already has an older one that can go up. So a new operator with a
+ * newer table ends the step that the last one began: no member restarts twice, and no node needs another image for it.
  */
 function patchOnTheWay(minor: Minor, versions: readonly string[]): string {
   const { leavesFrom, newest } = minors[minor];
@@ -56,7 +56,7 @@ const minorsAfter = (from: string, to: string): readonly Minor[] =>
     return minor !== undefined && isMinorAbove(version, from) && !isMinorAbove(version, to) ? [minor] : [];
   });
 
-/** Undefined for versions that this operator does not know. */
+/** The Y of X.Y.Z. Undefined for versions that this operator does not know. */
 export function minorNumber(version: string): number | undefined {
   return minorOf(version) === undefined ? undefined : parseVersion(version)?.minor;
 }

@@ -69,7 +69,7 @@ export const minors: Readonly<Record<Minor, MinorFacts>> = {
   },
 };
 
-/** Tags and releases of etcd have a v in front, and people copy it. */
+/** Removes the leading v, which etcd's tags and releases have, and people copy. */
 export const withoutV = (version: string): string => version.replace(/^v/, '');
 
 /** Reads `X.Y.Z`. Undefined for any other text (`v3.6.1`, `3.6`, `latest`, `3.6.0-rc.1`). */
@@ -114,7 +114,7 @@ export function connectionRule(version: string): ConnectionRule {
   return from !== undefined && isAtLeast(version, from) ? 'quorum' : 'all';
 }
 
-/** Both versions must be X.Y.Z. For any other text the answer is false. */
+/** Whether `version` is `floor` or newer. Both must be X.Y.Z: for any other text the answer is false. */
 export function isAtLeast(version: string, floor: string): boolean {
   const [a, b] = [parseVersion(version), parseVersion(floor)];
   return a !== undefined && b !== undefined && compareVersions(a, b) >= 0;

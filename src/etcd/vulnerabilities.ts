@@ -35,5 +35,5 @@ export function isVulnerable(version: string, vulnerability: Vulnerability): boo
   return minorOf(version) !== undefined && (fix === undefined || !isAtLeast(version, fix));
 }
 
-/** Earlier versions check no admin rights behind the fence of a switch, which is the alarm CORRUPT. */
+/** The first 3.5 patch that checks admin rights under the alarm CORRUPT, which is the fence of a switch. */
 export const checksRightsWhileCorruptFrom = fixedIn.AlarmSkipsChecks['3.5'];

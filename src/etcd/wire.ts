@@ -11,7 +11,7 @@ import {
 } from '@bufbuild/protobuf';
 import { Metadata, type Client, type ClientReadableStream } from '@grpc/grpc-js';
 
-/** Rejects with grpc-js's ServiceError. `deadline` is a time in milliseconds. */
+/** Sends one request. Rejects with grpc-js's ServiceError. `deadline` is a time in milliseconds. */
 export function unary<I extends DescMessage, O extends DescMessage>(
   client: Client,
   method: DescMethodUnary<I, O>,
@@ -34,7 +34,7 @@ export function unary<I extends DescMessage, O extends DescMessage>(
   return promise;
 }
 
-/** End the stream with `cancel()`: neither a loop that is left nor a closed client ends it at the server. */
+/** Opens a server stream. End it with `cancel()`: neither a loop that is left nor a closed client ends it at the server. */
 export function serverStream<I extends DescMessage, O extends DescMessage>(
   client: Client,
   method: DescMethodServerStreaming<I, O>,

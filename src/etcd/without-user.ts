@@ -23,7 +23,7 @@ export async function fetchPublicFacts(at: Endpoint, milliseconds: number): Prom
   return { status, members: membersIn(list) };
 }
 
-/** Nobody can log in without a leader. The metrics then say how the member is. Throws `error` in every other case. */
+/** Reads the status from the metrics of a member without a leader, where nobody can log in. Throws `error` in every other case. */
 export async function statusWithoutLeader(at: Endpoint, error: unknown, milliseconds: number): Promise<Status> {
   const { tls, clusterID, memberID, metricsPort: port = metricsPort } = at;
   const { code } = etcdError('status', error);
@@ -34,7 +34,7 @@ export async function statusWithoutLeader(at: Endpoint, error: unknown, millisec
   return status;
 }
 
-/** Without alarms: with an alarm, the member is not healthy. */
+/** Builds a status from the metrics page. It lists no alarms: with an alarm, the member is not healthy. */
 export function statusIn(metrics: string, clusterID: bigint): Status {
   const number = (name: string) =>
     BigInt(Math.round(Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1] ?? 0)));
@@ -61,7 +61,7 @@ interface Listed {
   readonly isLearner?: boolean;
 }
 
-/** IDs are larger than the numbers of JavaScript. */
+/** Parses the /members page. IDs are quoted first, because they are larger than the numbers of JavaScript. */
 export function membersIn(list: string): readonly Member[] {
   const found: readonly Listed[] = JSON.parse(list.replaceAll(/"id":(\d+)/g, '"id":"$1"'));
   return found.map(({ id, name = '', peerURLs, clientURLs = [], isLearner = false }) => ({

@@ -2,7 +2,7 @@
 import { Cron } from 'croner';
 import { knownZone, rfc3339 } from './time.ts';
 
-/** The first time after this one, in milliseconds since the epoch. Undefined for an invalid schedule or zone, or if there is none. */
+/** When the schedule next fires after `after`, in milliseconds since the epoch. Undefined for an invalid schedule or zone, or if it never does. */
 export function nextAfter(schedule: string, timeZone: string, after: number): number | undefined {
   try {
     return cronOf(schedule, timeZone).nextRun(rfc3339(after))?.getTime();
@@ -11,7 +11,7 @@ export function nextAfter(schedule: string, timeZone: string, after: number): nu
   }
 }
 
-/** The last times until this one, the newest first. Empty for an invalid schedule or zone. */
+/** The last `count` times at which the schedule fired, up to and including `until`, newest first. Empty for an invalid schedule or zone. */
 export function lastUntil(schedule: string, timeZone: string, until: number, count: number): readonly number[] {
   try {
     // Croner excludes the second that it is given.
@@ -45,7 +45,7 @@ const fields: readonly Field[] = [
   { first: 0, last: 6, names: weekdays },
 ];
 
-/** Without what Croner refuses: whole names, a step without an end (5/15), and ranges over the end of a field (22-2, Fri-Mon). */
+/** Rewrites what Croner rejects: full names, a step without an end (5/15), and ranges that wrap around (22-2, Fri-Mon). */
 const plainSchedule = (schedule: string): string =>
   schedule
     .trim()
@@ -71,7 +71,7 @@ function range(start: number, end: number, step: number, { first, last }: Field)
   return values.filter((_, i) => i % step === 0).join(',');
 }
 
-/** NaN for an unknown name. */
+/** The number of a cron value, which can be the name of a month or weekday. NaN for an unknown name. */
 function numberOf(value: string, { first, names = [] }: Field): number {
   const index = names.findIndex((name) => value === name || value === name.slice(0, 3));
   return index < 0 ? Number(value) : first + index;

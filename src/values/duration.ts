@@ -2,14 +2,14 @@
 
 const count = '[0-9]{1,6}([.][0-9]{1,3})?';
 
-/** The same in CEL and in JavaScript. Days or weeks come first, and once: then a rule of a CRD can compute the length. */
+/** The syntax of a duration, valid in both CEL and JavaScript. Days or weeks come first, and once: then a CRD rule can compute the length. */
 export const durationPattern = `^${count}[wdhms](${count}[hms])*$`;
 
 const form = new RegExp(`${durationPattern}|^[0-9]+ms$`);
 const [s, m, h] = [1000, 60_000, 3_600_000];
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s, m, h, d: 24 * h, w: 168 * h };
 
-/** Whole milliseconds. Also reads 100ms. NaN for any other text. */
+/** Parses a duration to whole milliseconds. Also accepts 100ms. NaN for any other text. */
 export function durationMs(text: string): number {
   if (!form.test(text)) return Number.NaN;
   const parts = [...text.matchAll(/([0-9.]+)([a-z]+)/g)];
@@ -17,8 +17,8 @@ export function durationMs(text: string): number {
 }
 
 /**
- * As etcd and cert-manager read it: 1d is 24h, and 1.5h is 90m. A whole number of s, m or h stays as it is, because members run with this text,
- * and another one restarts them.
+ * Converts a duration to the form that etcd and cert-manager read: 1d is 24h, and 1.5h is 90m. A whole number of s, m or h stays as it is, because members run
+ * with this text, and another one restarts them.
  */
 export function plainDuration(text: string): string {
   const ms = durationMs(text);

@@ -1,7 +1,7 @@
 // A short hash of a JSON value (FNV-1a, 64 bits). The order of fields does not matter. The hash finds changes, and protects nothing.
 
 export function hash(value: unknown): string {
-  // Two halves of 32 bits are faster than a bigint, and each pass needs hashes. The prime is 2^40 + 0x1b3.
+  // Two halves of 32 bits are faster than a bigint, and each reconcile needs hashes. The prime is 2^40 + 0x1b3.
   let [high, low] = [0xcbf29ce4, 0x84222325];
   for (const byte of encoder.encode(stable(value))) {
     low = (low ^ byte) >>> 0;

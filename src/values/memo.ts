@@ -1,4 +1,4 @@
-// Remembers answers that many callers need. Pure: the objects of the questions never change.
+// Memoization by object identity. Pure: the argument objects are immutable.
 
 /** Computes an answer once for each object, such as an observation or a spec. */
 export function oncePerObject<O extends object, T>(answer: (of: O) => T): (of: O) => T {

@@ -1,7 +1,7 @@
 // A JSON merge patch that makes one object the same as another. Pure.
 import { isRecord } from './same.ts';
 
-/** A null removes a field. */
+/** The JSON merge patch that turns `before` into `after`. A null removes a field. */
 export const mergePatch = (before: object, after: object): object =>
   Object.fromEntries([
     ...Object.keys(before).map((key) => [key, null]),

@@ -1,9 +1,9 @@
 // The password in a Secret: all its bytes, as Kubernetes hands them to an application. `encoded` is in base64. Pure.
 
-/** Empty and NoText: there is no password. */
+/** What can be wrong with a password. With Empty or NoText (invalid UTF-8), there is no usable password. */
 export type PasswordFlaw = 'Empty' | 'NoText' | 'TooLong' | 'LineBreak';
 
-/** In bytes. The limit of bcrypt. */
+/** The limit of bcrypt. */
 export const longestPassword = 72;
 
 const finalLineBreak = /\r?\n$/;
@@ -19,13 +19,13 @@ export function flawsOf(encoded: string): readonly PasswordFlaw[] {
   ];
 }
 
-/** Undefined if there is no password. */
+/** Decodes a password from base64. Undefined if it is empty or not UTF-8. */
 export const passwordIn = (encoded: string): string | undefined =>
   flawsOf(encoded).includes('Empty') ? undefined : textOf(encoded);
 
 export const withoutLineBreak = (encoded: string): string => btoa(atob(encoded).replace(finalLineBreak, ''));
 
-/** The calls of etcd take only UTF-8. */
+/** Decodes base64 to text. Undefined for invalid UTF-8, which etcd's API does not take. */
 function textOf(encoded: string): string | undefined {
   try {
     const bytes = Uint8Array.from(atob(encoded), (byte) => byte.charCodeAt(0));

@@ -3,13 +3,13 @@ import { offsetsIn, rfc3339 } from './time.ts';
 
 export const periodNames = ['hourly', 'daily', 'weekly', 'monthly'] as const;
 
-/** Two times have the same value if they are in the same period. */
+/** The hour, day, week and month of a time. Two times have the same value if they are in the same period. */
 export type Periods = Readonly<Record<(typeof periodNames)[number], number | string>>;
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 
-/** The function takes milliseconds since the epoch. Undefined for an unknown time zone. */
+/** Returns a function that maps milliseconds since the epoch to their periods in this time zone. Undefined for an unknown time zone. */
 export function periodsIn(timeZone: string): ((at: number) => Periods) | undefined {
   const offsetAt = offsetsIn(timeZone);
   if (offsetAt === undefined) return undefined;
@@ -18,7 +18,7 @@ export function periodsIn(timeZone: string): ((at: number) => Periods) | undefin
     const local = at + offset;
     const day = Math.floor(local / dayMs);
     return {
-      // Its beginning in UTC, so the hour that comes twice is two hours.
+      // The start of the hour in UTC, so the hour that repeats when daylight saving ends counts as two.
       hourly: Math.floor(local / hourMs) * hourMs - offset,
       daily: day,
       // Weeks begin on Monday, and day 0 was a Thursday.

@@ -6,31 +6,31 @@
  */
 const unprintable = /(?!\t|\p{Join_Control})[\p{C}\p{Zl}\p{Zp}]/gu;
 
-/** For example `\u{1b}`. */
+/** The visible escape of a character, such as `\u{1b}`. */
 export const escapeSequence = (character: string): string => `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`;
 
-/** One line: line breaks are escaped too. */
+/** Escapes unprintable characters. The result is one line: line breaks are escaped too. */
 export const printable = (text: string): string => text.replaceAll(unprintable, escapeSequence);
 
-/** Keeps the line breaks. */
+/** Escapes unprintable characters, but keeps the line breaks. */
 export const printableText = (text: string): string => text.split(/\r?\n/).map(printable).join('\n');
 
-/** One line of output for each element, whatever the element contains. */
+/** Escapes and joins lines: exactly one line of output for each element, whatever the element contains. */
 export const printableLines = (lines: readonly string[]): string =>
   lines.map((line) => `${printable(line)}\n`).join('');
 
-/** With an empty line between two paragraphs. Leaves out empty ones. */
+/** Escapes and joins paragraphs, with an empty line between them. Leaves out empty ones. */
 export const printableParagraphs = (paragraphs: readonly (readonly string[])[]): string =>
   paragraphs
     .filter((lines) => lines.length > 0)
     .map(printableLines)
     .join('\n');
 
-/** A message with several lines, such as a stack trace. The later lines are indented, so that they cannot pass for another message. */
+/** Splits a multi-line message, such as a stack trace, and indents the later lines, so that they cannot pass for another message. */
 export const hangingIndent = (message: string): readonly string[] =>
   message.split('\n').map((line, index) => (index === 0 ? line : `    ${line}`));
 
-/** The same data in JSON's own escape sequences. */
+/** Replaces unprintable characters in JSON text with JSON escape sequences. The data stays the same. */
 export const printableJSON = (json: string): string =>
   json.replaceAll(unprintable, (character) => (character === '\n' ? character : utf16Escapes(character)));
 

@@ -1,6 +1,6 @@
 // Kubernetes quantities (`100m`, `8Gi`, `1e3`) as exact numbers, to compare different texts for the same amount.
 
-/** In billionths, the smallest unit of Kubernetes. Undefined for any other text. */
+/** Parses a quantity to billionths, the smallest unit of Kubernetes. Undefined for any other text. */
 export function parseQuantity(quantity: string | number): bigint | undefined {
   const match = form.exec(String(quantity));
   if (match === null) return undefined;
@@ -12,13 +12,13 @@ export function parseQuantity(quantity: string | number): bigint | undefined {
   return sign === '-' ? -result : result;
 }
 
-/** Rounded up to a whole number of bytes or cores. */
+/** Parses a quantity, rounded up to a whole number of bytes or cores. */
 export function wholeQuantity(quantity: string | number): number | undefined {
   const parsed = parseQuantity(quantity);
   return parsed === undefined ? undefined : Number(divideUp(parsed, billion));
 }
 
-/** False if one of them is no quantity. */
+/** Whether `amount` is less than `other`. False if one of them is no quantity. */
 export function isBelow(amount = '', other = ''): boolean {
   const [a, b] = [parseQuantity(amount), parseQuantity(other)];
   return a !== undefined && b !== undefined && a < b;

@@ -11,14 +11,14 @@ export interface Retention {
   readonly daily?: number;
   readonly weekly?: number;
   readonly monthly?: number;
-  /** How much older than the newest snapshot. */
+  /** The maximum age, relative to the newest snapshot. */
   readonly maxAge?: string;
 }
 
-/** A complete snapshot. */
+/** A complete snapshot, as the retention policy sees it. */
 export interface Taken {
   readonly name: string;
-  /** Whose data it has. */
+  /** Identifies the cluster that the data came from. */
   readonly origin: string;
   /** Milliseconds since the epoch. */
   readonly at: number;
@@ -58,7 +58,7 @@ function countedBy(policy: Retention, timeZone: string, newestFirst: readonly Ta
   return [...newestFirst.slice(0, policy.last ?? 0), ...ofPeriods];
 }
 
-/** An age that is no duration deletes nothing. */
+/** The policy's `maxAge`. Infinite if it is absent or invalid, so that nothing is deleted by age. */
 function maxAgeMs({ maxAge }: Retention): number {
   const ms = maxAge === undefined ? Number.NaN : durationMs(maxAge);
   return Number.isNaN(ms) ? Number.POSITIVE_INFINITY : ms;

@@ -1,7 +1,7 @@
-// Parts of sentences for people.
+// Helpers that format messages for people.
 import { escapeSequence } from './printable.ts';
 
-/** `a, b and c`. */
+/** Joins items as `a, b and c`. */
 export function listed(words: readonly string[]): string {
   if (words.length < 2) return words.join('');
   return `${words.slice(0, -1).join(', ')} and ${words.at(-1) ?? ''}`;
@@ -13,13 +13,13 @@ export const listedShortly = (names: readonly string[], most = 3): string =>
     ? listed(names)
     : `${names.slice(0, most).join(', ')} and ${String(names.length - most)} more`;
 
-/** `words` come from Kubernetes or etcd, with or without a final full stop. */
+/** The status message for a failed attempt that is retried. `words` is the error of Kubernetes or etcd, with or without a final full stop. */
 export const retrying = (words: string): string =>
   `The last attempt failed, and the operator tries again: ${withFullStop(words)}`;
 
 export const withFullStop = (words: string): string => `${words.replace(/[\s.]+$/, '')}.`;
 
-/** A name that a user has chosen. An unusual one is in quotes, with codes for what a terminal or a reader could take for more than text. */
+/** Formats a user-chosen name. An unusual one is quoted, with escapes for what a terminal or a reader could take for more than text. */
 export function quoted(name: string): string {
   if (/^[\p{L}\p{N}_.@:/-]+$/u.test(name)) return name;
   return `"${name.replaceAll(/[\p{C}\p{Zl}\p{Zp}"\\`]/gu, escapeSequence)}"`;

@@ -1,7 +1,7 @@
 // Text in columns, for a terminal. Pure.
 import { printable } from './printable.ts';
 
-/** Each column is as wide as its widest cell. A row is one line, whatever its cells contain. */
+/** Aligns cells in columns, each as wide as its widest cell. A row is one line, whatever its cells contain. */
 export function table(cells: readonly (readonly string[])[]): string[] {
   const rows = cells.map((row) => row.map(printable));
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => (row[column] ?? '').length)));
