@@ -10,7 +10,7 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 import { containerSecurity } from '../../crd/helpers/pod-security.ts';
 import type { AgentSpec } from './spec.ts';
 
-/** How to run an agent: as this very operator runs. */
+/** The image and command of an agent: those of this very operator. */
 export interface Program {
   readonly image: string;
   readonly pullPolicy?: string;
@@ -43,7 +43,7 @@ export const agentContainerOf = (input: AgentContainerInput): Raw<V1Container> =
   });
 };
 
-/** The variables of the user are for the store. A Secret that is missing there must not hold up the recovery of a lost quorum. */
+/** The task as a variable, and the user's variables only if it uses a store: a Secret missing there must not hold up the recovery of a lost quorum. */
 function variablesOf({ env = [] }: AgentSettings, task: Task): Raw<V1EnvVar>[] {
   // The kubelet would replace `$(NAME)` and `$$`, for example in a prefix.
   const value = JSON.stringify(task).replaceAll('$', String.raw`\u0024`);
@@ -51,7 +51,10 @@ function variablesOf({ env = [] }: AgentSettings, task: Task): Raw<V1EnvVar>[] {
   return [{ name: taskVariable, value }, ...given];
 }
 
-/** Kubernetes refuses a limit below its request. So a default follows what the user has set, and a limit follows a request of the user. */
+/**
+ * Requests and limits, with defaults. Kubernetes refuses a limit below its request. So a default follows what the user has set, and a limit follows a request
+ * of the user.
+ */
 function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements {
   const limits = withMemory(texts(resources.limits), '256Mi') ?? { memory: '256Mi' };
   const requests =
@@ -61,7 +64,7 @@ function resourcesOf({ resources = {} }: AgentSettings): V1ResourceRequirements 
 
 type Amounts = Readonly<Record<string, string>>;
 
-/** No container starts with `513m`, which is half a byte. The recovery of a lost quorum needs an agent, too. */
+/** Replaces a tiny memory amount by the default. No container starts with `513m`, half a byte, and the recovery of a lost quorum needs an agent, too. */
 const withMemory = (amounts: Amounts | undefined, memory: string): Amounts | undefined =>
   isTiny(amounts?.['memory']) ? { ...amounts, memory } : amounts;
 
@@ -75,7 +78,7 @@ const bounded = (amounts: Amounts, bounds: Amounts, isBeyond: typeof isAbove): R
     }),
   );
 
-/** The API server also takes numbers. */
+/** Converts amounts to strings: the API server also takes numbers. */
 const texts = (amounts: Record<string, string | number> | undefined): Record<string, string> | undefined =>
   amounts && Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
 
@@ -84,7 +87,7 @@ export interface Mounted {
   readonly mount: V1VolumeMount;
 }
 
-/** What an agent needs to open the store. */
+/** The volumes that an agent needs to open the store: credentials, CA or PVC. */
 export function mountsOf({ s3, gcs, azure, volumeClaim }: Destination): readonly Mounted[] {
   const credentials = (s3 ?? gcs ?? azure)?.credentialsSecret;
   return [
@@ -102,8 +105,8 @@ export function mountsOf({ s3, gcs, azure, volumeClaim }: Destination): readonly
 }
 
 /**
- * A Secret of the user is optional: without it, the Pod would wait without a word, but the agent says what is missing. For a Secret that the
- * operator creates after the Pod, the kubelet waits.
+ * Mounts a Secret, if one is named. A Secret of the user is optional: without it, the Pod would wait silently, but the agent says what is missing. For a Secret
+ * that the operator creates after the Pod, the kubelet waits.
  */
 export const secret = (
   name: string,

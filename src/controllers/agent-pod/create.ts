@@ -6,7 +6,7 @@ import { pods, serviceAccounts, type Pod } from '../../kube/objects.ts';
 import { besideOthers, sharingLabels, storeClaimOf } from './node.ts';
 import type { PodVariants } from './pod.ts';
 
-/** The first one that Kubernetes accepts. */
+/** Creates the first variant of the Pod that Kubernetes accepts. */
 export function createOneOf(
   kube: Kube,
   { larger, pod, ifRefused, withoutPriority, accountOfToday }: PodVariants,
@@ -29,7 +29,7 @@ export function createOneOf(
 export const createAgentPod = (kube: Kube, pod: Pod, accountOfToday?: string): Promise<Pod> =>
   placed(kube, pod).then((each) => withAccount(kube, each, accountOfToday));
 
-/** A recorder says by its labels that the volume of the store is for one node. Without such a Pod, an agent runs anywhere. */
+/** Adds the affinity to a recorder whose labels say that the store's volume is for one node. Without such a Pod, an agent runs anywhere. */
 function placed(kube: Kube, pod: Pod): Promise<Pod> {
   const claim = storeClaimOf(pod);
   const { namespace = '', labels: its = {} } = pod.metadata ?? {};
@@ -39,7 +39,10 @@ function placed(kube: Kube, pod: Pod): Promise<Pod> {
     .then(({ items }) => (items.length === 0 ? pod : besideOthers(pod, claim)));
 }
 
-/** The ServiceAccount that took a snapshot can be gone. The refusal tells that, also if the operator is not allowed to read ServiceAccounts. */
+/**
+ * Creates the Pod, with `accountOfToday` if the ServiceAccount that took the snapshot is gone. The refusal tells that, also if the operator is not allowed to
+ * read ServiceAccounts.
+ */
 function withAccount(kube: Kube, pod: Pod, accountOfToday?: string): Promise<Pod> {
   return withPullSecrets(kube, pod).catch((error: unknown) => {
     const { spec } = pod;
@@ -51,8 +54,8 @@ function withAccount(kube: Kube, pod: Pod, accountOfToday?: string): Promise<Pod
 }
 
 /**
- * Kubernetes gives a Pod the pull Secrets of its ServiceAccount only if the Pod names none. Ours must not displace them: those of the operator
- * are possibly not in this namespace.
+ * Creates the Pod with the pull Secrets of its ServiceAccount added, which Kubernetes does only if the Pod names none. Ours must not displace them: those of
+ * the operator are possibly not in this namespace.
  */
 function withPullSecrets(kube: Kube, pod: Pod): Promise<Pod> {
   const { metadata: { namespace = '' } = {}, spec } = pod;
@@ -65,7 +68,7 @@ function withPullSecrets(kube: Kube, pod: Pod): Promise<Pod> {
     .then((more) => kube.create(pods, { ...pod, spec: { ...spec, imagePullSecrets: [...own, ...more] } }));
 }
 
-/** If the ServiceAccount does not exist, Kubernetes refuses the Pod and says so. */
+/** No pull Secrets if the ServiceAccount cannot be read. If it does not exist, Kubernetes refuses the Pod and says so. */
 function noneIfUnknown(error: unknown): never[] {
   if (isRefusal(error) || (error instanceof KubeError && error.code === 'NotFound')) return [];
   throw error;

@@ -6,12 +6,12 @@ import type { RestoreCommand } from '../../etcd/restore.ts';
 import type { Raw } from '../../kube/objects.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
-/** The etcd that runs beside the agent of a verification. */
+/** The name of the etcd container that runs beside the agent of a verification. */
 export const proofContainer = 'etcd';
 
 export const data: V1VolumeMount = { name: 'data', mountPath: '/var/lib/etcd' };
 
-/** Like the PVC of a member: a restore needs as much room, and policies demand the same labels. Kubernetes deletes the volume with the Pod. */
+/** A temporary volume like the PVC of a member: a restore needs as much room, and policies demand the same labels. It is deleted with the Pod. */
 export function temporaryVolume({ spec: { storage } }: EtcdCluster): Raw<V1Volume> {
   if (storage.medium === 'Memory') return { name: data.name, emptyDir: {} };
   const spec = withoutUndefined<V1PersistentVolumeClaimSpec>({
@@ -23,6 +23,7 @@ export function temporaryVolume({ spec: { storage } }: EtcdCluster): Raw<V1Volum
   return { name: data.name, ephemeral: { volumeClaimTemplate: { metadata, spec } } };
 }
 
+/** A container that runs one program of the members' etcd image on the temporary volume. */
 export function etcdContainer(
   { cluster, member }: { readonly cluster: EtcdCluster; readonly member: { readonly image: string } },
   name: string,

@@ -4,14 +4,14 @@ import { labels } from '../../crd/labels.ts';
 import type { Pod } from '../../kube/objects.ts';
 import { hash } from '../../values/hash.ts';
 
-/** Undefined if the Pod uses another kind of store, or none. */
+/** The name of the PVC that is the Pod's store. Undefined if the Pod uses another kind of store, or none. */
 export const storeClaimOf = ({ spec }: Pod): string | undefined =>
   spec?.volumes?.find(({ name }) => name === 'store')?.persistentVolumeClaim?.claimName;
 
-/** Of all Pods that must share a node for this PVC. Its name can be too long for a label. */
+/** The labels of all Pods that must share a node for this PVC. Hashed, because its name can be too long for a label. */
 export const sharingLabels = (claim: string): Record<string, string> => ({ [labels.storeVolume]: hash(claim) });
 
-/** The Pod matches its own term. So the scheduler gives it the node of the others, and any node if no other one runs. */
+/** Adds an affinity to the other Pods of this PVC. The Pod matches its own term, so it gets the node of the others, or any node if none runs. */
 export function besideOthers(pod: Pod, claim: string): Pod {
   const { metadata, spec = { containers: [] } } = pod;
   const { podAffinity = {} } = spec.affinity ?? {};

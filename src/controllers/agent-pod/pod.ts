@@ -24,6 +24,7 @@ export interface AgentPodInput {
 }
 
 /**
+ * Where an agent Pod runs, and what it inherits from the members.
  * - `Apart`: on any node, and without the labels of the members. Users select members by those in NetworkPolicies and in anti-affinities.
  * - `LikeMember`: on any node, with all that a policy possibly demands and that members have.
  * - `ForMember`: where a member runs or will run. `work` has the place and the identity.
@@ -49,6 +50,7 @@ export function agentPod(input: AgentPodInput): Pod {
   };
 }
 
+/** Alternatives of one agent Pod, tried in order until Kubernetes accepts one. */
 export interface PodVariants {
   /** Is tried before `pod`, and requests more. A LimitRange or a quota can refuse that. */
   readonly larger?: Pod;
@@ -57,11 +59,11 @@ export interface PodVariants {
   readonly ifRefused?: Pod;
   /** The quota for the PriorityClass of members can be just enough for them. Absent unless the priority is inherited. */
   readonly withoutPriority?: Pod;
-  /** For each of them, if the ServiceAccount that has stored the data is gone. */
+  /** The fallback ServiceAccount for each variant, if the one that has stored the data is gone. */
   readonly accountOfToday?: string;
 }
 
-/** For a Pod that can run on any node. */
+/** The variants of a Pod that can run on any node. */
 export function variantsOf({ backup }: AgentSpec, podThat: (stands: Standing) => Pod): PodVariants {
   const [pod, ifRefused] = [podThat('Apart'), podThat('LikeMember')];
   return withoutUndefined<PodVariants>({
@@ -94,7 +96,10 @@ function anywhere({ pod = {}, backup = {} }: AgentSpec, like: PodSettings): Part
   });
 }
 
-/** Members can wait for a dead node, but another attempt needs the end of this Pod. Of two tolerations for a taint, the first one counts. */
+/**
+ * Limits inherited tolerations of a dead node to 5 minutes. Members can wait for such a node, but another attempt needs the end of this Pod. Of two tolerations
+ * for a taint, the first one counts.
+ */
 function notForDeadNodes(tolerations: readonly Raw<V1Toleration>[] = []): readonly Raw<V1Toleration>[] {
   const asUsual = deadNode
     .filter((taint) => tolerations.some(({ key = '' }) => key === '' || key === taint))
@@ -102,7 +107,7 @@ function notForDeadNodes(tolerations: readonly Raw<V1Toleration>[] = []): readon
   return [...asUsual, ...tolerations];
 }
 
-/** The kubelet passes over a Secret that the namespace does not have. */
+/** The pull Secrets of the cluster and of the operator. The kubelet skips one that the namespace does not have. */
 function pullSecretsOf({ spec, work, pullSecrets }: AgentPodInput): Raw<V1PodSpec>['imagePullSecrets'] {
   if (pullSecrets === undefined) return work.imagePullSecrets;
   const names = new Set([...(spec.image?.pullSecrets ?? []).map(({ name }) => name), ...pullSecrets]);
@@ -112,15 +117,15 @@ function pullSecretsOf({ spec, work, pullSecrets }: AgentPodInput): Raw<V1PodSpe
 const unlessEmpty = <T>(list: T[]): T[] | undefined => (list.length === 0 ? undefined : list);
 
 /**
- * For a container without probes of its own. These never run, so the Pod is never Ready: no Service sends clients there and no budget counts it
- * as healthy, whatever labels users have chosen. And some policies demand probes.
+ * Probes for a container without its own. These never run, so the Pod is never Ready: no Service sends clients there and no budget counts it as healthy,
+ * whatever labels users have chosen. And some policies demand probes.
  */
 const idleProbes = {
   livenessProbe: { tcpSocket: { port: 1 }, initialDelaySeconds: 2 ** 31 - 1 },
   readinessProbe: { tcpSocket: { port: 2 }, initialDelaySeconds: 2 ** 31 - 1 },
 };
 
-/** Without reserved names. So only the caller could give the Pod the labels that our Services and our budget select. */
+/** Merges the user's labels and annotations, except reserved names. So only the caller could add the labels that our Services and our budget select. */
 function metadataOf(input: AgentPodInput): ObjectMeta {
   const { spec, metadata, work, stands } = input;
   const sources = [spec.inheritedMetadata, ofMembers(spec, stands), spec.backup?.agent];
@@ -137,7 +142,7 @@ function metadataOf(input: AgentPodInput): ObjectMeta {
   };
 }
 
-/** Kubernetes refuses a Pod whose annotation for AppArmor names a container that the Pod does not have. */
+/** Whether this is an AppArmor annotation for a container that the Pod does not have. Kubernetes refuses such a Pod. */
 const isOfOtherPod = (annotation: string, work: Raw<V1PodSpec>): boolean =>
   ['etcd', agentContainer]
     .filter((name) => !containersIn(work).some((container) => container.name === name))
@@ -148,7 +153,7 @@ const containersIn = ({ initContainers = [], containers }: Raw<V1PodSpec>): read
   ...containers,
 ];
 
-/** Changes with all that can keep a Pod from starting. Not with the task, which can have the time in it. */
+/** A hash of all that can keep a Pod from starting. Not of the task, which can have the time in it. */
 function settingsHash({ spec, work, pullSecrets }: AgentPodInput): string {
   const containers = containersIn(work).map(({ env = [], ...rest }) => ({
     ...rest,
@@ -160,8 +165,8 @@ function settingsHash({ spec, work, pullSecrets }: AgentPodInput): string {
 const deadNode = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
 
 /**
- * For a Pod that follows the writes of etcd. Danger avoided: the Pod waits on a dead node for the usual 5 minutes, and etcd compacts the writes
- * of that time. Of two tolerations for a taint, the first one counts.
+ * Has a Pod that follows the writes of etcd evicted from a dead node after 30 s. Danger avoided: the Pod waits there for the usual 5 minutes, and etcd compacts
+ * the writes of that time. Of two tolerations for a taint, the first one counts.
  */
 export function leavingDeadNodes({ spec = { containers: [] }, ...pod }: Pod): Pod {
   const brief = deadNode.map((key) => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 30 }));

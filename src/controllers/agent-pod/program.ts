@@ -12,11 +12,11 @@ export interface AgentSource {
   readonly image?: string;
   /** Runs an agent in the image of `ownPod`. */
   readonly command: readonly string[];
-  /** Those for the image of etcd. Agents also get those of `ownPod`. */
+  /** The pull Secrets for the image of etcd. Agents also get those of `ownPod`. */
   readonly pullSecrets: readonly string[];
 }
 
-/** Undefined if the operator does not know its own image. */
+/** Finds the image and command for agents. Undefined if the operator does not know its own image. */
 export async function programOf(
   kube: Kube,
   { ownPod, image, command, pullSecrets: forEtcd }: AgentSource,
@@ -30,7 +30,7 @@ export async function programOf(
   return withoutUndefined<Program>({ image: own.image, pullPolicy: own.imagePullPolicy, command, pullSecrets });
 }
 
-/** Runs an agent in the image of a release. A test compares it with this image. */
+/** The command that runs an agent in the image of a release. A test compares it with this image. */
 const releasedCommand = ['/nodejs/bin/node', '--max-semi-space-size=2', '/app/agent.js'];
 
 /** As the manifests and the chart name it. Other tools add containers. */

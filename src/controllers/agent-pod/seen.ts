@@ -8,6 +8,7 @@ import { answerIn, parsed } from './answer.ts';
 import { proofContainer } from './etcd.ts';
 import { containerAtWork, explained, isOver, troubleOfOthers, waitOf, type Wait } from './state.ts';
 
+/** The state, progress and answer of an agent, as read from its Pod. */
 export interface AgentSeen {
   readonly name: string;
   readonly uid: string;
@@ -15,7 +16,7 @@ export interface AgentSeen {
   readonly createdAt: number;
   /** When its deletion should be over at the latest. Absent if the Pod is not being deleted. */
   readonly endsAt?: number;
-  /** What the agent was asked for: `contentHash` of that moment. */
+  /** What the agent was asked for: `contentHash` when the Pod was created. */
   readonly content: string;
   /** Absent while one of our containers runs, and after the end. */
   readonly wait?: Wait;
@@ -27,7 +28,7 @@ export interface AgentSeen {
 
 type Steps = readonly string[];
 
-/** `lastLine` is the last line of its log. `steps`: its containers that run one after another. */
+/** Reads an agent's state from its Pod. `lastLine`: the last line of its log. `steps`: its containers that run one after another. */
 export const agentSeen = (pod: Pod, lastLine: string, steps: Steps): AgentSeen =>
   withoutUndefined<AgentSeen>({
     ...identityOf(pod),

@@ -3,6 +3,7 @@ import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { isRecord, same } from '../../values/same.ts';
 import { parsed } from './answer.ts';
 
+/** The fields of an EtcdCluster's spec that agent Pods take their settings from. */
 export interface AgentSpec extends Pick<EtcdClusterSpec, 'pod' | 'backup'> {
   readonly inheritedMetadata?: EtcdClusterSpec['inheritedMetadata'];
   readonly image?: Pick<EtcdClusterSpec['image'], 'pullSecrets'>;
@@ -20,10 +21,10 @@ const shape = {
   backup: { agent: { ...metadata, ...place, env: 'list', resources: { requests: 'map', limits: 'map' } } },
 };
 
-/** Without all other fields. */
+/** Copies only the fields that agent Pods use. */
 export const agentSpecIn = (spec: object): AgentSpec => picked(spec, shape);
 
-/** Undefined if the text is no JSON, or has another field or another type. People edit this text. */
+/** Parses stored agent settings. Undefined if the text is no JSON, or has another field or another type. People edit this text. */
 export const agentSpecFrom = (text: string): AgentSpec | undefined =>
   parsed(text, (value): value is AgentSpec => same(agentSpecIn(value), value));
 

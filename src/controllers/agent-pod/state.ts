@@ -19,16 +19,16 @@ const statusesOf = ({ status }: Pod, steps: Steps): readonly Status[] => {
 
 const hasSucceeded = ({ state }: Status): boolean => state?.terminated?.exitCode === 0;
 
-/** The first one that has not succeeded, or else the last one. Undefined until the kubelet reports it. */
+/** The first of our containers that has not succeeded, or else the last one. Undefined until the kubelet reports it. */
 export const containerAtWork = (pod: Pod, steps: Steps): Status | undefined =>
   statusesOf(pod, steps).find((status) => !hasSucceeded(status) || status.name === steps.at(-1));
 
-/** Nothing of ours will run any more. Containers of others possibly still do. */
+/** Whether none of our containers will run any more. Containers of others possibly still do. */
 export const isOver = (pod: Pod, steps: Steps): boolean =>
   containerAtWork(pod, steps)?.state?.terminated !== undefined ||
   ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '');
 
-/** A Pod in which nothing of ours runs now, though something is left to do. */
+/** Why and since when a Pod waits: nothing of ours runs now, though something is left to do. */
 export interface Wait {
   /** Milliseconds since the epoch. Absent if the kubelet does not say when the last container has ended. */
   readonly since?: number;
@@ -38,7 +38,7 @@ export interface Wait {
   readonly words: string;
   /** The container of another tool that must end or be ready first. */
   readonly behind?: string;
-  /** What the Pod was made from. Empty for a Pod of an older operator. */
+  /** The hash of the settings that the Pod was made from. Empty for a Pod of an older operator. */
   readonly settings: string;
 }
 
@@ -63,7 +63,7 @@ function timeOf({ metadata }: Pod, last: Status | undefined): number | undefined
 
 const settingsOf = ({ metadata }: Pod): string => metadata?.annotations?.[annotations.settingsHash] ?? '';
 
-/** A node group that grows on demand needs some minutes. */
+/** How long a Pod can wait before it is overdue. A node group that grows on demand needs some minutes. */
 const startMs = 300_000;
 
 export const isLate = ({ since }: Pick<Wait, 'since'>, now: number): boolean =>
@@ -77,14 +77,14 @@ export function troubleOfWait(wait: Wait, now: number): string {
     : `it waits for the container ${wait.behind}`;
 }
 
-/** Another Pod is better, and no work that goes on is lost for it. */
+/** Whether to replace a waiting Pod: its settings have changed, and no work that goes on is lost for it. */
 export const isCorrected = (wait: Wait, wanted: Pod, now: number): boolean =>
   wait.settings !== settingsOf(wanted) && (!wait.hasBegun || troubleOfWait(wait, now) !== '');
 
 /** What an init container of another tool does wrong, so that ours do not start. */
 export const troubleOfOthers = (pod: Pod, steps: Steps): string | undefined => troubleOfOther(otherAhead(pod, steps));
 
-/** Init containers take their turns. A native sidecar has had its turn when it has started, and ends with the Pod. */
+/** The init container of another tool that ours wait for. A native sidecar blocks only until it has started, and ends with the Pod. */
 function otherAhead(pod: Pod, steps: Steps): Status | undefined {
   const sidecars = (pod.spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const hadTurn = (status: Status): boolean =>

@@ -5,6 +5,7 @@ import { unlimited, type Limits } from '../../kube/limits.ts';
 import { PassBudget } from '../../kube/pass-budget.ts';
 import { WatchedSizes } from '../../kube/watched-sizes.ts';
 
+/** The memory limits per namespace, and the accounting that all controllers share. */
 export interface Budgets {
   readonly limits: Limits;
   readonly caches: CacheBudget;

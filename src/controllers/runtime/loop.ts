@@ -1,4 +1,4 @@
-// The loop of every controller: watches fill a queue, and the queue makes passes, one at a time for each object.
+// The loop of every controller: watches fill a work queue, and the queue runs reconciles, one at a time for each object.
 import { isInEndingNamespace, isRefusal, isTooLarge, Throttled } from '../../errors.ts';
 import type { BackOff } from '../../values/backoff.ts';
 import { monotonicClock } from '../../kube/clock.ts';
@@ -20,13 +20,13 @@ import { reportTooLarge } from './too-large.ts';
 
 /** What every controller works with. */
 export interface ControllerOptions {
-  /** For reads and watches. With a `pressure`, fewer passes run while the API server is slow. */
+  /** For reads and watches. With a `pressure`, fewer reconciles run while the API server is slow. */
   readonly kube: Kube & { readonly pressure?: Pressure };
   /** For writes: refuses a write that could still run when the lease passes to another replica. */
   readonly writer: Kube;
   /** The namespaces to watch. Empty: all. */
   readonly namespaces: readonly string[];
-  /** The part of these namespaces that this replica works in. Default: all. */
+  /** The shards of these namespaces that this replica works in. Default: all. */
   readonly shares?: Shares;
   /** Whether this operator works in the namespace, and not another one. */
   readonly worksIn: (namespace: string) => Promise<boolean>;
@@ -38,14 +38,15 @@ export interface ControllerOptions {
   readonly metrics: Metrics;
 }
 
+/** The handle of a running controller: its health probes, and `stop`. */
 export interface Controller {
-  /** Which pass hangs, for the liveness probe: it would block its object for ever. Undefined: no pass hangs. */
+  /** Which reconcile hangs, for the liveness probe: it would block its object for ever. Undefined: none hangs. */
   readonly stuck: () => string | undefined;
   /** Which necessary permission is missing, for the readiness probe. Undefined: all are there. */
   readonly denied: () => string | undefined;
   /** Whether silence can be trusted: every watch is open and was heard lately. */
   readonly isWatching: () => boolean;
-  /** Resolves when the running passes have ended. */
+  /** Resolves when the running reconciles have ended. */
   readonly stop: () => Promise<void>;
 }
 
@@ -54,42 +55,43 @@ export interface LoopOptions {
   readonly subject: 'cluster' | 'operation' | 'snapshot' | 'schedule' | 'certificates' | 'history' | 'user';
   /** The first one is of the objects that the keys name. */
   readonly watches: readonly Watched[];
-  /** A watched object changed. Calls `enqueue` for each object that needs a pass. */
+  /** A watched object changed. Calls `enqueue` for each object that needs a reconcile. */
   readonly onChange: WatcherOptions['onChange'];
   /** A watch broke and is open again: changes were possibly missed. */
   readonly onGap?: () => void;
-  /** Kubernetes refuses the Lease of the namespace, so there is no pass over this object. Resolves to whether it exists. Default: as watched. */
+  /** Kubernetes refuses the Lease of the namespace, so this object is not reconciled. Resolves to whether it exists. Default: as watched. */
   readonly onRefused?: (key: string, refusal: Error) => Promise<boolean>;
-  /** Another replica can work on this object now, or it gets no last pass: the controller forgets it, and removes its metrics. */
+  /** Another replica can work on this object now, or it gets no last reconcile: the controller forgets it, and removes its metrics. */
   readonly onLeft?: (key: string) => void;
-  /** One pass over the object with this key, `namespace/name`. A throw lets the key back off. */
+  /** Reconciles the object with this key, `namespace/name`. A throw lets the key back off. */
   readonly pass: (key: string) => Promise<void>;
-  /** Passes at the same time, for the usual priority. Default: 4. */
+  /** Concurrent reconciles, for the priority `usual`. Default: 4. */
   readonly workers?: number;
-  /** While this is so, the priority has one worker. */
+  /** While this is true, the priority has only one worker. */
   readonly givesWay?: (priority: Priority) => boolean;
   /** Default: usual. */
   readonly priorityOf?: (key: string) => Priority;
   readonly backOff?: BackOff;
 }
 
+/** A running controller with access to its work queue. */
 export interface Loop extends Controller {
   readonly enqueue: (key: string) => void;
-  /** Asks for a pass in this many milliseconds. */
+  /** Schedules a reconcile in this many milliseconds. */
   readonly later: (key: string, ms: number) => void;
-  /** How many objects have a pass now or later. */
+  /** How many objects have a running or scheduled reconcile. */
   readonly size: () => number;
 }
 
-/** Twice the longest deadline of one call, which is that of a hash. */
+/** Without progress for this long, a reconcile is stuck. Twice the longest deadline of one call, which is that of a hash. */
 const stuckAfterMs = 120_000;
 
-/** By key: what each running pass has spent so far. */
+/** By key: the request counts of each running reconcile. */
 type RunningPasses = Map<string, Spending>;
 
 /**
- * Names a pass in which no call has ended for too long. The total time of a pass does not count: a slow member or a slow node prolongs
- * it, and a restart of the operator helps with neither.
+ * Names a reconcile in which no call has ended for too long. Its total time does not count: a slow member or a slow node prolongs it, and a restart of the
+ * operator helps with neither.
  */
 function stuckPass(subject: LoopOptions['subject'], passes: RunningPasses): string | undefined {
   for (const [key, { progressAt }] of passes) {
@@ -103,13 +105,13 @@ function stuckPass(subject: LoopOptions['subject'], passes: RunningPasses): stri
 /** Time between two checks of a namespace in which another operator works. */
 const elsewhereMs = 15_000;
 
-/** After a refusal in a namespace that is being deleted. Kubernetes mostly deletes the object before. */
+/** Retry delay after a refusal in a namespace that is being deleted. Kubernetes mostly deletes the object before. */
 const endingMs = 5_000;
 
-/** After a list that was too large. The client remembers that refusal for half of this time. */
+/** Retry delay after a list that was too large. The client remembers that refusal for half of this time. */
 const tooLargeMs = 60_000;
 
-/** Makes the pass. Resolves to the milliseconds until the next one after a refusal that a back-off does not help with. Throws other errors. */
+/** Runs the reconcile. After a refusal that a back-off does not help with, resolves to the milliseconds until the next one. Throws other errors. */
 async function retryMsAfter(shared: ControllerOptions, { pass, watches }: LoopOptions, key: string) {
   try {
     await pass(key);
@@ -122,7 +124,7 @@ async function retryMsAfter(shared: ControllerOptions, { pass, watches }: LoopOp
   }
 }
 
-/** Who makes the passes: another process can have the Lease of the namespace. A deleted object does not wait for a refused Lease. */
+/** Decides who reconciles the key: another process can have the Lease of the namespace. A deleted object does not wait for a refused Lease. */
 async function placeOf(
   key: string,
   worksIn: ControllerOptions['worksIn'],
@@ -162,7 +164,7 @@ function queueOf(shared: ControllerOptions, options: LoopOptions, parked: Parked
       return kube.pressure?.workers(all, priority) ?? all;
     },
     priorityOf,
-    // So it waits for members, up to nine seconds. A pass that waits for the API server keeps its worker: all passes need that server.
+    // Without open requests, it waits for members, up to nine seconds. A reconcile that waits for the API server keeps its worker: all need that server.
     waitsAlone: (key) => spent.get(key)?.openRequests === 0,
     retryAfterMs: (error) => (error instanceof Throttled ? error.retryAfterMs : 0),
     ...(backOff === undefined ? {} : { backOff: () => backOff }),
@@ -179,6 +181,7 @@ function queueOf(shared: ControllerOptions, options: LoopOptions, parked: Parked
   return queue;
 }
 
+/** Starts the watches and the work queue of a controller. */
 export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop {
   const { kube, events, log, shares = allOpen } = shared;
   const { subject, watches, onChange, onLeft, onGap = () => undefined } = options;
@@ -229,4 +232,5 @@ export function startLoop(shared: ControllerOptions, options: LoopOptions): Loop
 export const scopesOf = (namespaces: readonly string[]): readonly Scope[] =>
   namespaces.length === 0 ? [{}] : namespaces.map((namespace) => ({ namespace }));
 
+/** The `namespace/name` of an object. */
 export const keyOf = ({ metadata: { namespace = '', name = '' } = {} }: KubeObject): string => `${namespace}/${name}`;

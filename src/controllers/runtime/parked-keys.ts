@@ -1,5 +1,5 @@
-// Each replica watches all namespaces, and makes passes only in its shares. Other keys are parked here until their share opens.
-// So a replica that gets a share lists nothing again, and knows at once which clusters are unwell.
+// Each replica watches all namespaces, and reconciles only in its shards. Other keys are parked here until their shard opens.
+// So a replica that gets a shard lists nothing again, and knows at once which clusters are unhealthy.
 import type { Clock } from '../../kube/clock.ts';
 import type { Among, Shares } from '../../kube/sharding/own-shares.ts';
 import { namespaceIn } from '../../kube/sharding/share-table.ts';
@@ -9,19 +9,20 @@ export interface ParkingOptions {
   readonly shares: Shares;
   readonly clock: Pick<Clock, 'now'>;
   readonly enqueue: (key: string) => void;
-  /** Of the keys of a share that opens, these are enqueued first: the first keys get the free workers. */
+  /** Of the keys of a shard that opens, these are enqueued first: the first keys get the free workers. */
   readonly isUrgent: (key: string) => boolean;
-  /** Another replica can work on this key now. Called once after its last pass. */
+  /** Another replica can work on this key now. Called once after its last reconcile. */
   readonly onLeft: ((key: string) => void) | undefined;
 }
 
-/** Until then, the objects that belonged to a deleted one are gone too, and its last pass is over. */
+/** How long a key without an object is kept. By then, the objects that belonged to a deleted one are gone too, and its last reconcile is over. */
 const deletedMs = 300_000;
 
+/** Holds back the keys of shards that this replica does not own, and enqueues them when their shard opens. */
 export class ParkedKeys {
   readonly #options: ParkingOptions;
   readonly #parked = new Set<string>();
-  /** Only with `onLeft`. */
+  /** The keys for which `onLeft` is due when their shard leaves. Empty without `onLeft`. */
   readonly #admitted = new Set<string>();
   /** The keys whose objects the watch has reported. */
   readonly #existing = new Set<string>();
@@ -33,7 +34,7 @@ export class ParkedKeys {
     options.shares.listen({ opened: (among) => this.#opened(among), left: (among) => this.#left(among) });
   }
 
-  /** False: the key is parked. */
+  /** Whether this replica can reconcile the key now. If not, the key is parked. */
   admits(key: string): boolean {
     if (!this.#existing.has(key) && !this.#missing.has(key)) this.#noteMissing(key, false);
     const isOpen = this.#options.shares.isOpen(namespaceIn(key));
@@ -42,12 +43,12 @@ export class ParkedKeys {
     return isOpen;
   }
 
-  /** Makes the pass, or parks the key. */
+  /** Runs the reconcile, or parks the key. */
   async run(key: string, pass: () => Promise<void>): Promise<void> {
     if (this.admits(key)) await this.#options.shares.during(namespaceIn(key), pass);
   }
 
-  /** The object that the key names has changed. */
+  /** Records that the object of this key has changed. */
   note(key: string, change: Change): void {
     this.#missing.delete(key);
     if (change !== 'DELETED') return void this.#existing.add(key);

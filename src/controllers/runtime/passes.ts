@@ -1,4 +1,4 @@
-// The pass that the small controllers share: observe → plan → report → act. A controller is a record of what it does in each of these, and
+// The reconcile that the small controllers share: observe → plan → report → act. A controller is a record of what it does in each of these, and
 // `startController` runs it. The status is written first, under the resourceVersion that was read. So two operators never do the same twice.
 import type { Condition } from '../../crd/schema/status.ts';
 import { disposition, isInEndingNamespace, KubeError } from '../../errors.ts';
@@ -30,20 +30,20 @@ export interface PassSources {
   readonly now: () => number;
 }
 
-/** `O`: what it observes. `P`: its plan. `S`: what it reads from. */
+/** The functions that make up a small controller. `O`: what it observes. `P`: its plan. `S`: what it reads from. */
 export interface SmallController<K extends Subject, O extends Record<K, WithConditions>, P, S = PassSources> {
   /** What logs and metrics call the object, and the field of `O` that has it. */
   readonly subject: K;
   readonly kind: Kind<O[K]>;
-  /** Other objects whose changes cause a pass. */
+  /** Other objects whose changes cause a reconcile. */
   readonly related?: readonly Related[];
-  /** For so many milliseconds, the object that a watch reports needs no pass. For kinds with thousands of objects that are over. */
+  /** For so many milliseconds, the object that a watch reports needs no reconcile. For kinds with thousands of finished objects. */
   readonly restsMs?: (object: O[K], change: Change) => number;
-  /** `open`: how many objects have a pass now or later. Returns the milliseconds that count instead. */
+  /** Adjusts a requeue delay to the load. `open`: how many objects have a running or scheduled reconcile. */
   readonly paced?: (ms: number, open: number) => number;
   /** All reads. Undefined: there is nothing to do, for example because the object does not exist. */
   readonly observe: (sources: S, at: Required<Name>) => Promise<O | undefined>;
-  /** Pure. */
+  /** Decides what to do. Pure. */
   readonly plan: (o: O) => P;
   /** The status. Pure. */
   readonly report: (o: O, plan: P) => O[K]['status'];
@@ -53,9 +53,9 @@ export interface SmallController<K extends Subject, O extends Record<K, WithCond
   readonly act: (writer: Writer, object: O[K], plan: P) => Promise<void>;
   /** The status follows the act, and can have its result. Only for writes that do no harm if two operators make them. */
   readonly actsFirst?: true;
-  /** Kubernetes has refused a write of `act`, for a quota or a policy for example. Undefined: the status stays, and the pass fails. */
+  /** Kubernetes has refused a write of `act`, for a quota or a policy for example. Undefined: the status stays, and the reconcile fails. */
   readonly afterRefusal?: (o: O, plan: P, refusal: KubeError) => AfterRefusal<P> | undefined;
-  /** Milliseconds until the next pass. Undefined: only after a change. */
+  /** Milliseconds until the next reconcile. Undefined: only after a change. */
   readonly nextPassMs: (o: O, plan: P) => number | undefined;
 }
 
@@ -63,14 +63,14 @@ interface Related {
   readonly kind: Kind<KubeObject>;
   /** Only objects with these labels are watched. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** The label that names the object of the pass, in the same namespace. */
+  /** The label that names the object to reconcile, in the same namespace. */
   readonly nameLabel: string;
 }
 
 interface AfterRefusal<P> {
-  /** The status reports this plan instead. The pass does not act on it. */
+  /** The status reports this plan instead. The reconcile does not act on it. */
   readonly plan: P;
-  /** The pass then fails, and the queue backs off. Otherwise the plan says when the next pass follows. */
+  /** The reconcile then fails, and the queue backs off. Otherwise the plan says when the next one follows. */
   readonly fails: boolean;
 }
 
@@ -113,10 +113,10 @@ function keyInLabel(
   return name === undefined || name === '' ? undefined : `${metadata?.namespace ?? ''}/${name}`;
 }
 
-/** After a write that was based on old data. */
+/** Requeue delay after a write that was based on stale data. */
 export const observeAgainMs = 200;
 
-/** `key` is `namespace/name`. A throw makes the queue back off. */
+/** Runs one reconcile, and schedules the next. `key` is `namespace/name`. A throw makes the queue back off. */
 export async function runPass<K extends Subject, O extends Record<K, WithConditions>, P, S>(
   controller: SmallController<K, O, P, S>,
   ports: PassPorts<S>,
@@ -135,7 +135,7 @@ export async function runPass<K extends Subject, O extends Record<K, WithConditi
   }
 }
 
-/** Resolves to the plan that the status reports in the end. */
+/** Writes the status and acts on the plan. Resolves to the plan that the status reports in the end. */
 async function carryOut<K extends Subject, O extends Record<K, WithConditions>, P, S>(
   controller: SmallController<K, O, P, S>,
   ports: PassPorts<S>,
@@ -179,16 +179,16 @@ async function writeReport<K extends Subject, O extends Record<K, WithConditions
 const headline = (status: WithConditions['status']): string =>
   (status?.conditions ?? []).map((c) => `${c.type} ${c.status} ${c.reason}`).join();
 
-/** What a pass works with. */
+/** The I/O that a reconcile uses: reads, writes, requeueing and Events. */
 export interface PassPorts<S> extends Writer {
   readonly sources: S;
-  /** Asks for the next pass, in milliseconds. */
+  /** Schedules the next reconcile, in milliseconds. */
   readonly later: (key: string, ms: number) => void;
-  /** For the log and the Events. */
+  /** Logs and records an Event. */
   readonly onNews: (object: KubeObject, event: Told) => void;
 }
 
-/** `subject`: what the log calls the object. */
+/** Builds the I/O of a reconcile from the controller's options. `subject`: what the log calls the object. */
 export const portsOf = <S>(
   { writer, mayWrite, events, log }: ControllerOptions,
   loop: Loop,

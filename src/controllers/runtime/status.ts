@@ -7,6 +7,7 @@ import type { Kind, KubeObject, ObjectMeta } from '../../kube/objects.ts';
 import { trimmed } from '../../kube/trimmed.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
+/** A Kubernetes client for writes, with the check that this replica is still allowed to write. */
 export interface Writer {
   /** For writes. */
   readonly kube: Kube;
@@ -14,7 +15,7 @@ export interface Writer {
   readonly mayWrite: (namespace: string) => void;
 }
 
-/** Resolves to the object with the status and the resourceVersion that this write made. */
+/** Applies the status. Resolves to the object with the status and the resourceVersion that this write made. */
 export async function writeStatus<T extends KubeObject & { readonly status?: unknown }>(
   { kube, mayWrite }: Writer,
   kind: Kind<T>,
@@ -36,7 +37,10 @@ export async function writeStatus<T extends KubeObject & { readonly status?: unk
   return trimmed({ ...object, metadata: written.metadata, status: written.status });
 }
 
-/** An annotation, by default the part of the status that a backup of the object keeps (crd/origin.ts). A policy or an older role that refuses this stops no work. */
+/**
+ * Writes an annotation, by default the part of the status that a backup of the object keeps (crd/helpers/origin.ts). A policy or an older role that refuses
+ * this stops no work.
+ */
 export async function writeNote<T extends KubeObject>(
   kube: Kube,
   kind: Kind<T>,

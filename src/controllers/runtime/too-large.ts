@@ -1,4 +1,4 @@
-// Tells the owner of an object that a list in its namespace exceeds a limit, so that the object gets no pass.
+// Tells the owner of an object that a list in its namespace exceeds a limit, so that the object is not reconciled.
 import { dated } from '../../crd/conditions.ts';
 import { etcdClusters, etcdOperations, etcdSnapshots } from '../../crd/kinds.ts';
 import { reasons } from '../../crd/reasons.ts';
@@ -25,7 +25,7 @@ interface Status {
 
 type Reported = KubeObject & { readonly status?: Status | undefined };
 
-/** The status of an EtcdCluster belongs to the pass over the cluster, so its other controllers only record the Event. */
+/** Reports TooManyObjects in an Event and in the conditions. For an EtcdCluster only the Event: its status belongs to the cluster controller. */
 export async function reportTooLarge(
   { kube, writer, mayWrite, events }: ControllerOptions,
   kind: Kind<Reported>,

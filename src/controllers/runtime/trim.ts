@@ -8,7 +8,7 @@ import { trimmed } from '../../kube/trimmed.ts';
 
 const known: ReadonlySet<string> = new Set(Object.values(annotations));
 
-/** Other kinds keep their annotations: the spec can set them, so the operator compares them. */
+/** Drops `managedFields`, and from our own kinds the annotations of others. Other kinds keep theirs: the spec can set them, so they are compared. */
 export function trim<T extends KubeObject>(object: T): T {
   // The times in the managedFields of a Lease are the only ones of the API server's own clock.
   if (object.kind === 'Lease') return object;

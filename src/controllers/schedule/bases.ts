@@ -8,7 +8,7 @@ import { durationMs } from '../../values/duration.ts';
 import { milliseconds } from '../../values/time.ts';
 import { baseEveryMs, isBase, isUsableBase, mostTransactions, takenAt } from '../shared/bases.ts';
 
-/** `all`: the EtcdSnapshots of the cluster, of any schedule or of none. */
+/** The snapshots that the history needs as bases. `all`: the EtcdSnapshots of the cluster, of any schedule or of none. */
 export function neededBases(cluster: EtcdCluster | undefined, all: readonly EtcdSnapshot[]): ReadonlySet<EtcdSnapshot> {
   const keep = cluster?.spec.backup?.history?.keep;
   if (cluster === undefined || keep === undefined) return new Set();
@@ -27,7 +27,7 @@ function neededAmong(bases: readonly EtcdSnapshot[], backup: BackupStatus, keepM
   return [...chainOf(kept), ...aroundOldest(kept, backup, keepMs), ...afterInterruptions(kept, backup)];
 }
 
-/** Until the status has a range, it can begin `keep` before the newest snapshot. */
+/** The bases from the oldest one of the recovery window on. Until the status has a window, it can begin `keep` before the newest snapshot. */
 function sinceOldest(bases: readonly EtcdSnapshot[], { from, oldestBase }: BackupStatus, keepMs: number) {
   const named = bases.findIndex(({ status }) => status?.location?.manifest === oldestBase);
   if (named >= 0) return bases.slice(named);
@@ -56,14 +56,14 @@ const reaches = (from: EtcdSnapshot, to: EtcdSnapshot): boolean =>
 
 const revisionOf = ({ status }: EtcdSnapshot): number => Number(status?.revision ?? 0);
 
-/** The status is up to a minute old, and clocks differ. */
+/** Slack for comparing times: the status is up to a minute old, and clocks differ. */
 const marginMs = 300_000;
 
-/** The recorder moves on to the next base by itself, and possibly has done so. */
+/** The bases up to where the recovery window should begin. The recorder moves on to the next base by itself, and possibly has done so. */
 const aroundOldest = (bases: readonly EtcdSnapshot[], { until = '' }: BackupStatus, keepMs: number) =>
   bases.filter((each) => takenAt(each) <= milliseconds(until) - keepMs + marginMs);
 
-/** The snapshot that ends an interruption. */
+/** The snapshots that possibly end an interruption. */
 const afterInterruptions = (bases: readonly EtcdSnapshot[], { interruptions = [] }: BackupStatus) =>
   interruptions.flatMap(({ from, until }) => {
     const since = bases.filter((each) => takenAt(each) >= milliseconds(from) - marginMs);

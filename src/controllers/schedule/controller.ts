@@ -96,7 +96,7 @@ async function executeScheduleStep(kube: Kube, schedule: EtcdSnapshotSchedule, s
   await kube.delete(etcdSnapshots, { namespace, name }, uid);
 }
 
-/** The name says when the snapshot was due. So no run happens twice, also after an operator that stopped right after this write. */
+/** Creates the snapshot unless it exists. Its name says when it was due, so no run happens twice, also if an operator stopped right after this write. */
 async function createOnce(kube: Kube, snapshot: EtcdSnapshot): Promise<void> {
   try {
     await kube.create(etcdSnapshots, snapshot);
@@ -105,10 +105,10 @@ async function createOnce(kube: Kube, snapshot: EtcdSnapshot): Promise<void> {
   }
 }
 
-/** Also while a schedule rests: the clock can be set, and a watch can break. */
+/** The longest time between two reconciles, also of an idle schedule: the clock can be set, and a watch can break. */
 const idleMs = 30_000;
 
-/** After a step, the next one can be due at once. */
+/** The time until the next reconcile. None after a step: the next one can be due at once. */
 function nextSchedulePassMs({ now }: ObservedSchedule, { next, step }: SchedulePlan): number {
   if (step !== undefined) return 0;
   return next === undefined || next <= now ? idleMs : Math.min(idleMs, next - now);

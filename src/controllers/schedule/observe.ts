@@ -1,4 +1,4 @@
-// One observation of a schedule: all reads of a pass.
+// One observation of a schedule: all reads of a reconcile.
 import { briefSnapshot } from '../../crd/helpers/brief-snapshot.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
@@ -12,7 +12,7 @@ import { restoredNow } from '../shared/restored.ts';
 import type { ObservedSchedule } from './observed.ts';
 import { toDelete } from './snapshots.ts';
 
-/** Undefined if the schedule does not exist, or is being deleted. Its snapshots stay. */
+/** Reads a schedule, its cluster and their snapshots. Undefined if the schedule does not exist, or is being deleted. Its snapshots stay. */
 export async function observeSchedule(
   { kube, now }: PassSources,
   at: Required<Name>,

@@ -14,7 +14,7 @@ import type { ObservedSchedule } from './observed.ts';
 import { snapshotName } from './snapshot-of.ts';
 import { active, isRejected, lastEnded, newestGood, toCorrect, toDelete, troubleOf } from './snapshots.ts';
 
-/** `due`: milliseconds since the epoch. */
+/** The next write for a schedule. `due`: milliseconds since the epoch. */
 export type ScheduleStep =
   | { readonly kind: 'create'; readonly due: number }
   | { readonly kind: 'correct' | 'delete'; readonly snapshot: EtcdSnapshot };
@@ -46,7 +46,7 @@ export function planSchedule(o: ObservedSchedule): SchedulePlan {
   return restricted(o, o.cluster) ?? withZoneAdvice(o, planToWork(o));
 }
 
-/** Each EtcdSnapshot would be refused too. This tells at once, and not at the next run. */
+/** Stalls a schedule whose template the cluster's restrictions forbid. Each EtcdSnapshot would be refused too; this tells at once, not at the next run. */
 function restricted({ schedule }: ObservedSchedule, cluster: EtcdCluster): SchedulePlan | undefined {
   const violation = violationOf(restrictionsOf(cluster), schedule.spec.template.spec);
   if (violation === undefined) return undefined;
@@ -67,7 +67,7 @@ function whyNoData(
   return isStandby(cluster) ? { reason: 'Following', message } : undefined;
 }
 
-/** For what admission has let through: a day that never comes, and time zones that this operator does not know. */
+/** What admission has let through but is invalid: a day that never comes, and time zones that this operator does not know. */
 function problemOf({ schedule: { spec } }: ObservedSchedule): string | undefined {
   if (!isSchedule(spec.schedule)) return messages.scheduleForm;
   return isTimeZone(spec.timeZone) ? undefined : messages.scheduleTimeZone;
@@ -93,13 +93,16 @@ function nextStep(o: ObservedSchedule, due: number | undefined): ScheduleStep | 
   return old === undefined || isDeleting(o) ? undefined : { kind: 'delete', snapshot: old };
 }
 
-/** A Pod deletes the data of each snapshot, so there is one at a time. If a store refuses that, the others do not wait for long. */
+/**
+ * Whether a recent deletion still runs. A Pod deletes the data of each snapshot, so there is one at a time. If a store refuses that, the others do not wait for
+ * long.
+ */
 const isDeleting = ({ now, deletingSince }: ObservedSchedule): boolean =>
   deletingSince !== undefined && now - deletingSince < deletionMs;
 
 const deletionMs = 30_000;
 
-/** An operator created the snapshot, and stopped before it wrote the status. The next attempt to create it ends this run. */
+/** Whether the snapshot is that of this run: an operator created it, and stopped before it wrote the status. The next attempt to create it ends the run. */
 const isOfRun = ({ schedule }: ObservedSchedule, { metadata }: EtcdSnapshot, due: number): boolean =>
   metadata?.name === snapshotName(schedule.metadata?.name ?? '', due);
 
@@ -113,7 +116,7 @@ function dueRun(o: ObservedSchedule): number | undefined {
   return isInTime && newest > (lastRun(o) ?? createdAt(o)) ? newest : undefined;
 }
 
-/** After a restore, the data is that of a new etcd cluster, which has no snapshot yet. */
+/** The time of the run that `spec.immediate` asks for: after the schedule's creation, and after a restore, whose new etcd cluster has no snapshot yet. */
 function firstRun(o: ObservedSchedule): number | undefined {
   const { spec, status } = o.schedule;
   if (!spec.immediate) return undefined;
@@ -123,7 +126,7 @@ function firstRun(o: ObservedSchedule): number | undefined {
   return isNew ? restoredAt : undefined;
 }
 
-/** A name has only the minute. So a deleted schedule with the same name can have used it, for a snapshot with another spec. */
+/** The first minute from `due` on whose name is free. A deleted schedule with the same name can have used it, for a snapshot with another spec. */
 function firstFreeRun(o: ObservedSchedule, due: number): number {
   const isOlder = ({ metadata }: EtcdSnapshot): boolean =>
     isMadeSince(createdAt(o), milliseconds(metadata?.creationTimestamp ?? ''));
@@ -136,7 +139,7 @@ const minuteMs = 60_000;
 const createdAt = ({ schedule: { metadata } }: ObservedSchedule): number =>
   milliseconds(metadata?.creationTimestamp ?? '');
 
-/** A clock that was wrong for a while must not stop the schedule until that time comes. */
+/** The time of the last run, unless it is in the future: a clock that was wrong for a while must not stop the schedule until that time comes. */
 function lastRun({ now, schedule: { status } }: ObservedSchedule): number | undefined {
   const last = milliseconds(status?.lastScheduleTime ?? '');
   return last <= now ? last : undefined;
@@ -157,7 +160,7 @@ function healthOf(o: ObservedSchedule): SchedulePlan {
   return { state: 'failing', reason, message: `EtcdSnapshot ${last.metadata?.name ?? ''}: ${why}` };
 }
 
-/** Otherwise only the next run would tell, and that is often at night. */
+/** A message if the next snapshot has no destination. Otherwise only the next run would tell, and that is often at night. */
 const withoutDestination = ({ schedule, cluster }: ObservedSchedule): Partial<SchedulePlan> =>
   (schedule.spec.template.spec.destination ?? cluster?.spec.backup?.destination) === undefined
     ? {
@@ -166,7 +169,7 @@ const withoutDestination = ({ schedule, cluster }: ObservedSchedule): Partial<Sc
       }
     : {};
 
-/** Its earlier snapshots are possibly those of another cluster. The condition BackedUp of the cluster sends people here. */
+/** A message if this cluster has no good snapshot: earlier ones are possibly of another. The cluster's condition BackedUp sends people here. */
 const withoutSnapshot = (o: ObservedSchedule): Partial<SchedulePlan> =>
   newestGood(o).good === undefined
     ? { message: 'This cluster has no good snapshot yet. The operator takes the next one on schedule.' }

@@ -37,7 +37,7 @@ function newest(o: ObservedSchedule) {
 
 const mostActive = 32;
 
-/** Undefined, not empty: `kubectl describe` then leaves the field out. */
+/** The names of unfinished snapshots. Undefined, not empty: `kubectl describe` then leaves the field out. */
 function namesOfActive(o: ObservedSchedule): string[] | undefined {
   const names = active(o).map(({ metadata }) => metadata?.name ?? '');
   return names.length === 0 ? undefined : names.slice(0, mostActive);

@@ -1,4 +1,4 @@
-// Which schedules rest. Until its next run, such a schedule needs no request: watches report a change of its cluster or of a snapshot.
+// Tracks which schedules are idle. Until its next run, such a schedule needs no request: watches report a change of its cluster or of a snapshot.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { labels } from '../../crd/labels.ts';
@@ -14,28 +14,28 @@ interface Rest {
   readonly until: number;
 }
 
-/** All keys are `namespace/name`. */
+/** Which schedules can skip reconciles, and which ones a watch event wakes. All keys are `namespace/name`. */
 export class Rests {
-  /** `running`: a pass has begun, and nothing has changed since. */
+  /** `running`: a reconcile has begun, and nothing has changed since. */
   readonly #rests = new Map<string, Rest | 'running'>();
   /** By schedule: its cluster. */
   readonly #clusterOf = new Map<string, string>();
   /** By cluster: all that a schedule depends on. */
   readonly #fields = new Map<string, string>();
 
-  /** Undefined: a pass is due. */
+  /** How much longer the schedule is idle. Undefined: a reconcile is due. */
   leftMs(key: string, now: number): number | undefined {
     const rest = this.#rests.get(key);
     return typeof rest === 'object' && rest.from <= now && now < rest.until ? rest.until - now : undefined;
   }
 
-  /** Before the reads of a pass. Without watches, no rest follows. */
+  /** Call this before the reads of a reconcile. Without watches, no idle period follows. */
   begin(key: string, isWatching: boolean): void {
     if (isWatching) this.#rests.set(key, 'running');
     else this.end(key);
   }
 
-  /** While there is something to delete, the schedule waits for a restore or for another deletion. */
+  /** Makes the schedule idle until its next run, if it has nothing to do. With something to delete, it waits for a restore or for another deletion. */
   after({ now, schedule, restoring }: ObservedSchedule, { step, refusal, next = Infinity }: SchedulePlan): void {
     const key = keyOf(schedule);
     const isIdle = step === undefined && refusal === undefined && restoring === undefined;
@@ -50,7 +50,7 @@ export class Rests {
     this.#rests.clear();
   }
 
-  // Each of these returns the schedules that need a pass.
+  // Each of these returns the schedules that need a reconcile.
 
   bySchedule(schedule: ObservedSchedule['schedule'], change: Change): readonly string[] {
     const key = keyOf(schedule);
@@ -67,7 +67,7 @@ export class Rests {
     return this.#schedulesOf(key);
   }
 
-  /** Only a watch that begins reports a finished snapshot as added. Those of others count when they are finished. */
+  /** The schedules that a snapshot affects. Only a watch that begins reports a finished snapshot as added. Those of others count when they are finished. */
   bySnapshot({ metadata, spec, status }: EtcdSnapshot, change: Change): readonly string[] {
     const { namespace = '', labels: its = {} } = metadata ?? {};
     const own = (its[labels.schedule] ?? '') === '' ? [] : [`${namespace}/${its[labels.schedule] ?? ''}`];

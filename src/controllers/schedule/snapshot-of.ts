@@ -5,7 +5,7 @@ import { labels } from '../../crd/labels.ts';
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 
-/** Without an owner: snapshots outlive their schedule. */
+/** The EtcdSnapshot for the run at `due`. Without an owner: snapshots outlive their schedule. */
 export function snapshotOf({ metadata, spec }: EtcdSnapshotSchedule, due: number): EtcdSnapshot {
   const { clusterName, template } = spec;
   const { namespace, name = '' } = metadata ?? {};
@@ -25,6 +25,6 @@ export function snapshotOf({ metadata, spec }: EtcdSnapshotSchedule, due: number
   };
 }
 
-/** The time in UTC, such as nightly-20260103-0200. So there is one name for each run. */
+/** The schedule's name and the time in UTC, such as nightly-20260103-0200. So there is one name for each run. */
 export const snapshotName = (schedule: string, due: number): string =>
   `${schedule}-${rfc3339(due).replaceAll(/[-:]/g, '').replace('T', '-').slice(0, 13)}`;

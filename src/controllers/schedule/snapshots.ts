@@ -14,14 +14,14 @@ const isComplete = ({ status }: EtcdSnapshot): boolean => status?.result === 'Su
 const isFailed = ({ status }: EtcdSnapshot): boolean => status?.result === 'Failed';
 const isVerified = ({ status }: EtcdSnapshot): boolean => (status?.verified ?? 'None') !== 'None';
 
-/** A restore had other data than the cluster. */
+/** Whether the verification failed: a restore had other data than the cluster. */
 export const isRejected = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Ready' && reason === 'VerificationFailed') === true;
 
 const newestFirst = (snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] =>
   snapshots.toSorted((a, b) => takenAt(b) - takenAt(a));
 
-/** One that came back from a backup, and has not found its data, holds up no run and says nothing about this schedule. */
+/** The snapshots that count as runs. One that came back from a backup, and has not found its data, holds up no run and says nothing about the schedule. */
 const runs = (o: ObservedSchedule): readonly EtcdSnapshot[] =>
   o.snapshots.filter((snapshot) => isComplete(snapshot) || !isSought(snapshot, o));
 
@@ -45,7 +45,7 @@ export function troubleOf(o: ObservedSchedule): { readonly reason: string; reado
   return { reason, message: `EtcdSnapshot ${metadata?.name ?? ''}: ${status?.message ?? ''}` };
 }
 
-/** After an edit of the schedule, a snapshot that is not over follows its template. Later, a person can change the snapshot alone. */
+/** An unfinished snapshot that differs from the template just after an edit of the schedule. Later, a person can change the snapshot alone. */
 export function toCorrect(o: ObservedSchedule): EtcdSnapshot | undefined {
   const { metadata, status } = o.schedule;
   if (status === undefined || status.observedGeneration === metadata?.generation) return undefined;
@@ -57,7 +57,7 @@ export function toCorrect(o: ObservedSchedule): EtcdSnapshot | undefined {
 export const lastEnded = (o: ObservedSchedule): EtcdSnapshot | undefined =>
   newestFirst(runs(o).filter((snapshot) => isComplete(snapshot) || isFailed(snapshot)))[0];
 
-/** A history takes one each day, and deletes it soon. That would hide a schedule that fails. */
+/** Whether a history took it as a base. It takes one each day, and deletes it soon. Counting those would hide a schedule that fails. */
 const isOfHistory = ({ metadata }: EtcdSnapshot): boolean => metadata?.labels?.[labels.baseOf] !== undefined;
 
 /** The newest good snapshot of this very cluster, and the newest verified one. A deleted cluster with the same name had other data. */
@@ -92,7 +92,10 @@ export function toDelete(o: ObservedSchedule): readonly EtcdSnapshot[] {
   ].filter((snapshot) => !needed.has(snapshot) && !restoring.includes(snapshot.metadata?.name ?? ''));
 }
 
-/** One that came back and has not found its data is the only trace of that data. A person can still correct its destination. */
+/**
+ * Whether a failed snapshot can be cleaned up. Not one that came back from a backup and has not found its data: it is the only trace of that data, and a person
+ * can still correct its destination.
+ */
 const isFailedRun = (snapshot: EtcdSnapshot): boolean => isFailed(snapshot) && !isNotedAsSought(snapshot);
 
 const taken = (snapshot: EtcdSnapshot): Taken => ({

@@ -1,4 +1,4 @@
-// Which EtcdSnapshots can be a base of the history of a cluster: a restore to a moment starts with one, and replays the writes behind it. Pure.
+// Which EtcdSnapshots can be a base of the history of a cluster: a point-in-time recovery starts with one, and replays the writes after it. Pure.
 import { folderOf } from '../../agent/protocol/names.ts';
 import { isCorrupt } from '../../agent/protocol/wanted.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -12,7 +12,7 @@ export const earlierIDs = ({ status }: EtcdCluster): readonly string[] => [
   ...new Set((status?.recoveries ?? []).map(({ clusterID }) => clusterID)),
 ];
 
-/** The snapshot is whole, has data of this very EtcdCluster, and is in the folder that has its history. */
+/** Whether the snapshot is a base: it has succeeded, has sound data of this very EtcdCluster, and is in the folder that has its history. */
 export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean {
   const { result, location, clusterID = '', contains } = status ?? {};
   if (result !== 'Succeeded' || location === undefined || isCorrupt(contains)) return false;
@@ -23,7 +23,7 @@ export function isBase(cluster: EtcdCluster, { status }: EtcdSnapshot): boolean 
 export const isUsableBase = (cluster: EtcdCluster, snapshot: EtcdSnapshot): boolean =>
   isBase(cluster, snapshot) && !isDataMissing(snapshot) && hasKeysOfHistory(cluster, snapshot);
 
-/** A snapshot can have its own `encryption`, for example for an offline key. */
+/** Whether each encryption key of the history opens the snapshot. It can have its own `encryption`, for example for an offline key. */
 export function hasKeysOfHistory(cluster: EtcdCluster, { spec }: EtcdSnapshot): boolean {
   const own = spec.encryption?.recipients ?? [];
   const ofHistory = cluster.spec.backup?.encryption?.recipients ?? [];
@@ -38,12 +38,12 @@ export function isBeside({ metadata, spec }: EtcdCluster, { destination, manifes
   return own !== undefined && isSameStore(own, destination) && manifest.startsWith(folderOf(own, { namespace, name }));
 }
 
-/** A snapshot has all writes from before this time; milliseconds since the epoch. */
+/** When the snapshot began, in milliseconds since the epoch. It has all writes from before this time. */
 export const takenAt = ({ metadata, status }: EtcdSnapshot): number =>
   milliseconds(status?.startTime ?? metadata?.creationTimestamp ?? '');
 
 /** A history has a base for each day. */
 export const baseEveryMs = 24 * 3_600_000;
 
-/** A copy takes in 6,400 transactions a second or more. So these need less than 5 minutes. */
+/** The most transactions between two bases. A replay takes in 6,400 a second or more, so these need less than 5 minutes. */
 export const mostTransactions = 1_500_000;

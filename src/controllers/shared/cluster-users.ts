@@ -16,7 +16,7 @@ export interface UserScopes {
   readonly sizes?: WatchedSizes;
 }
 
-/** One list for all namespaces, or one for each that is watched. `skipped`: the namespaces that they leave out. */
+/** The lists that find the EtcdUsers of a cluster: one for all namespaces, or one for each that is watched. `skipped`: the namespaces left out. */
 export function userLists(
   { namespaces = [], sizes }: UserScopes,
   { metadata: { namespace: home = '', name } = {} }: EtcdCluster,

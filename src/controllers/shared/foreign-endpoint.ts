@@ -9,7 +9,7 @@ import { restrictionsOf } from '../../crd/helpers/destination-policy.ts';
 /** Type and reason of the condition. The condition exists only while it is True. */
 export const foreignEndpoint = 'ForeignEndpoint';
 
-/** `destinations`: those that the author of the object has chosen. The result is empty, or has the one condition. */
+/** The ForeignEndpoint condition, or an empty record if there is no cause. `destinations`: those that the author of the object has chosen. */
 export function endpointWarning(
   destinations: readonly (Destination | undefined)[],
   cluster: EtcdCluster | undefined,
@@ -22,17 +22,17 @@ export function endpointWarning(
   return { [foreignEndpoint]: { status: 'True', reason: foreignEndpoint, message } };
 }
 
-/** For schedules and operations. They start no agent without their cluster, and none for an endpoint that it restricts. */
+/** The warning for schedules and operations. They start no agent without their cluster, and none for an endpoint that it restricts. */
 export const unrestrictedWarning = (
   destination: Destination | undefined,
   cluster: EtcdCluster | undefined,
 ): Record<string, Verdict> =>
   cluster === undefined || restrictionsOf(cluster).length > 0 ? {} : endpointWarning([destination], cluster);
 
-/** GCS has no field for an endpoint, and a volume needs no credentials. */
+/** The custom endpoint of a destination. GCS has no field for one, and a volume needs no credentials. */
 const endpointOf = ({ s3, azure }: Destination): string | undefined => s3?.endpoint ?? azure?.serviceURL;
 
-/** The libraries of the stores use the same parser. */
+/** The parsed endpoint. The libraries of the stores use the same parser. */
 const urlOf = (destination: Destination): URL | undefined => URL.parse(endpointOf(destination) ?? '') ?? undefined;
 
 function isForeign(destination: Destination, ofCluster: Destination | undefined): boolean {
@@ -47,7 +47,7 @@ function isForeign(destination: Destination, ofCluster: Destination | undefined)
 const azureHost =
   /^[a-z\d-]+\.((privatelink\.)?blob\.core\.(windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)|z\d+\.blob\.storage\.azure\.net)$/;
 
-/** Not all of amazonaws.com: anybody can run a server there, behind the names of EC2, load balancers or API Gateway. */
+/** Matches the hosts of S3. Not all of amazonaws.com: anybody can run a server there, behind the names of EC2, load balancers or API Gateway. */
 const s3Host =
   /^([a-z\d-]+\.)*s3(-fips|-accelerate|-accesspoint)?(\.dualstack)?([.-][a-z]{2,4}(-[a-z]+)+-\d+(\.vpce)?)?\.amazonaws\.(com|com\.cn|eu)$/;
 

@@ -30,7 +30,7 @@ export async function membersOf(kube: Kube, cluster: EtcdCluster): Promise<reado
   return [...seen.filter(({ isLeader }) => !isLeader), ...seen.filter(({ isLeader }) => isLeader)];
 }
 
-/** Undefined while the member cannot be reached. */
+/** Joins a member's status with its Pod. Undefined while the member cannot be reached. */
 function memberSeen({ name, id, version, leader = false }: MemberStatus, all: readonly Pod[]): MemberSeen | undefined {
   const pod = all.find(({ metadata }) => metadata?.name === name);
   const host = pod?.status?.podIP;
@@ -53,7 +53,7 @@ const acceptsOnlyTLS = ({ metadata }: Pod): boolean =>
 
 const etcdImageOf = ({ spec }: Pod): string => spec?.containers.find(({ name }) => name === 'etcd')?.image ?? '';
 
-/** The certificates of members have this name, also those of another issuer. */
+/** The DNS name of the client Service. The certificates of members have this name, also those of another issuer. */
 const nameOfService = ({ metadata }: Pod): string =>
   `${metadata?.labels?.[labels.cluster] ?? ''}-client.${metadata?.namespace ?? ''}.svc`;
 

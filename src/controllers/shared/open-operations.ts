@@ -16,14 +16,15 @@ interface Namespace {
 
 const isOpen = ({ status }: EtcdOperation): boolean => status?.completionTime === undefined;
 
-/** False for a finished operation that a new watch reports, and for its deletion. */
+/** Whether a watch event needs a reconcile. False for a finished operation that a new watch reports, and for its deletion. */
 export const isNews = (operation: EtcdOperation, change: Change): boolean => isOpen(operation) || change === 'MODIFIED';
 
+/** Lists the unfinished EtcdOperations of a cluster, and skips the request if it is known to have none. */
 export class OpenOperations {
   readonly #namespaces = new Map<string, Namespace>();
   readonly #isWatching: () => boolean;
 
-  /** `isWatching`: a watch calls `note` for each change. Default: each question makes a list. */
+  /** `isWatching`: a watch calls `note` for each change. Default: each call of `list` makes a request. */
   constructor(isWatching: () => boolean = () => false) {
     this.#isWatching = isWatching;
   }
@@ -35,17 +36,17 @@ export class OpenOperations {
     known.busy?.add(operation.spec.clusterName);
   }
 
-  /** After a gap in the watch, and when another replica has worked so far. */
+  /** Forgets everything: after a gap in the watch, and when another replica has worked so far. */
   clear(): void {
     this.#namespaces.clear();
   }
 
-  /** For a cluster (`namespace/name`) that is deleted, or that another replica works on. */
+  /** Forgets the namespace of a cluster (`namespace/name`) that is deleted, or that another replica works on. */
   forget(key: string): void {
     this.#namespaces.delete(namespaceIn(key));
   }
 
-  /** Without the CRD, or without the permission to list, the operator works as if there were none. Without `cached`, it always lists. */
+  /** The open operations of a cluster. None without the CRD, or without the permission to list. Without `cached`, it always lists. */
   async of(kube: Kube, { namespace, name }: Required<Name>, cached: boolean): Promise<readonly EtcdOperation[]> {
     const known = this.#watched(namespace);
     if (cached && known.busy?.has(name) === false) return [];
@@ -57,7 +58,7 @@ export class OpenOperations {
     return open.filter(({ spec }) => spec.clusterName === name);
   }
 
-  /** While the watch is silent, nothing is known, and nothing is kept. */
+  /** What is known of the namespace. While the watch is down, nothing is known, and nothing is kept. */
   #watched(namespace: string): Namespace {
     if (!this.#isWatching()) return { heard: 0 };
     const known = this.#namespaces.get(namespace) ?? { heard: 0 };

@@ -15,8 +15,8 @@ export async function restrictionsFor(kube: Kube, snapshot: EtcdSnapshot): Promi
 }
 
 /**
- * Those of the deleted cluster, and of all clusters in the namespace. Agents find and delete data without a cluster, so any unused name in
- * `clusterName` would otherwise open each Secret of the namespace.
+ * The destination restrictions of the deleted cluster, and of all clusters in the namespace. Agents find and delete data without a cluster, so any unused name
+ * in `clusterName` would otherwise open each Secret of the namespace.
  */
 export async function restrictionsWithoutCluster(
   kube: Kube,

@@ -1,4 +1,4 @@
-// The writes: one Secret for each step. Only here the controller has keys and passwords in its hands.
+// The writes of the EtcdUser controller: one Secret for each step. Only here does it hold keys and passwords.
 import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
 import { etcdUsers } from '../../crd/kinds.ts';
@@ -29,7 +29,7 @@ export async function actOnUser(
   await write(kube, user, step, encode({ ...step.values, ...login })).catch(asRefusal);
 }
 
-/** A webhook that is down looks like an outage of Kubernetes, but only a person ends it. */
+/** Rethrows a failed webhook call as Invalid. It looks like an outage of Kubernetes, but only a person ends it. */
 function asRefusal(error: unknown): never {
   const isOfWebhook = error instanceof KubeError && error.message.includes('failed calling webhook');
   throw isOfWebhook ? new KubeError('Invalid', error.message, { cause: error }) : error;
@@ -53,7 +53,7 @@ function write(kube: Kube, user: EtcdUser, step: Write, data: Record<string, str
   });
 }
 
-/** Without `blockOwnerDeletion`: some clusters allow that only to those who can change the finalizers of the owner. */
+/** The Secret's labels, annotation and owners. No `blockOwnerDeletion`: some clusters allow that only to those who can change the owner's finalizers. */
 function marks(user: EtcdUser, { found, replacements }: Write): ObjectMeta {
   const { name = '', uid = '' } = user.metadata ?? {};
   const others = (found?.owners ?? []).filter((owner) => owner.uid !== uid);

@@ -1,4 +1,4 @@
-// Which EtcdUsers need a pass after a change. The status and the notes of a cluster change often, and mostly concern one user, or none.
+// Which EtcdUsers need a reconcile after a change. The status and the notes of a cluster change often, and mostly concern one user, or none.
 // Each replica keeps this for all namespaces, and anybody can create EtcdUsers. So it has hashes, and whole objects only within a budget.
 import { clusterOfUser, delegatedPrefixes } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -27,7 +27,7 @@ interface KnownUser {
 /** By the key of an EtcdUser: a hash of its entries in the notes. */
 type Entries = Readonly<Record<string, string>>;
 
-/** What the watches have told, by `namespace/name`. */
+/** Maps watch events to the EtcdUsers that need a reconcile. All keys are `namespace/name`. */
 export class Concerned {
   readonly #users = new Map<string, KnownUser>();
   readonly #usersOfCluster = new Map<string, Set<string>>();
@@ -52,7 +52,10 @@ export class Concerned {
     return known && { isReady: known.isAtRest, certificateExpiryTime: known.certificateExpiryTime };
   }
 
-  /** Only this controller writes the status, and it asks for its next pass itself. But a pass has possibly rested on the older copy. */
+  /**
+   * Records an EtcdUser, and returns its key if it needs a reconcile. Only this controller writes the status, and it schedules its next reconcile itself. But a
+   * reconcile has possibly relied on the older cached object.
+   */
   byUser(key: string, user: EtcdUser): readonly string[] {
     const [before, after] = [this.#users.get(key), knownOf(user)];
     this.forget(key);
@@ -62,7 +65,7 @@ export class Concerned {
     return before?.isAtRest === false && before.wish === after.wish ? [] : [key];
   }
 
-  /** The EtcdUser no longer exists. */
+  /** Removes an EtcdUser that no longer exists. */
   forget(key: string): void {
     const { cluster = '' } = { ...this.#users.get(key) };
     const users = this.#usersOfCluster.get(cluster);
@@ -71,7 +74,10 @@ export class Concerned {
     this.#atRest.delete(key);
   }
 
-  /** `cluster`: undefined if it was deleted. A pass would tell a stranger that something has happened, so only its own news cause one. */
+  /**
+   * The users that a change of the cluster affects. `cluster`: undefined if it was deleted. Skips EtcdUsers without a delegation, so they learn nothing about
+   * this cluster.
+   */
   byCluster(key: string, cluster: EtcdCluster | undefined): readonly string[] {
     const facts = cluster && factsOf(cluster);
     if (this.#clusters.get(key) === facts) return [];
@@ -83,7 +89,7 @@ export class Concerned {
     return this.#usersOf(key).filter((user) => !staysStranger(user));
   }
 
-  /** `notes`: undefined if they were deleted. If the notes before did not fit into the budget, each user in these counts as changed. */
+  /** The users whose grants have changed. `notes`: undefined if they were deleted. If the earlier notes did not fit into the budget, all in these count. */
   byNotes(key: string, notes: ConfigMap | undefined): readonly string[] {
     const [before = {}, after] = [this.#notes.get(key), entriesOf(notes)];
     if (Object.keys(after).length === 0) this.#notes.delete(key);

@@ -34,9 +34,9 @@ const userController = (sources: UserSources): SmallController<'user', ObservedU
   nextPassMs,
 });
 
-/** No watch tells that somebody has changed a Secret. */
+/** Time between two reconciles of an idle user. No watch tells that somebody has changed a Secret. */
 const idleMs = 45_000;
-/** Somebody corrects a Secret or a quota now. */
+/** The interval while somebody probably corrects a Secret or a quota. */
 const soonMs = 4_000;
 const unwatched = ['SecretTaken', 'SecretRefused', withoutKeys.reason];
 
@@ -44,12 +44,12 @@ function nextPassMs({ now, user }: ObservedUser, { step, replaces, reason }: Use
   if (step !== undefined || replaces === true) return 0;
   const ready = user.status?.conditions?.find(({ type }) => type === 'Ready');
   const isOld = ready?.reason === reason && now - milliseconds(ready.lastTransitionTime) >= togetherMs;
-  // The users of a cluster at the same moment, so that they share its reads. Each cluster has a moment of its own.
+  // The users of a cluster are reconciled at the same time, so that they share its reads. Each cluster has its own offset.
   const moment = Number.parseInt(hash(clusterOfUser(user)).slice(0, 6), 16);
   return unwatched.includes(reason) && !isOld ? soonMs : idleMs - ((now + moment) % idleMs);
 }
 
-/** `watched`: the EtcdUser as its watch has it. While nothing is to do, a pass reads only its Secret. Before a write, it reads again. */
+/** Reconciles one EtcdUser. `watched`: as its watch has it. While nothing is to do, only its Secret is read. Before a write, it reads again. */
 export async function reconcileUser(ports: PassPorts<UserSources>, key: string, watched?: EtcdUser): Promise<void> {
   if (watched !== undefined && isAtRest(watched)) {
     const o = await around(ports.sources, watched);
@@ -60,7 +60,7 @@ export async function reconcileUser(ports: PassPorts<UserSources>, key: string, 
   return runPass(userController(ports.sources), ports, key);
 }
 
-/** An installation with its own, older role works without EtcdUsers. */
+/** The watches. That of EtcdUsers is optional: an installation with its own, older role works without them. */
 const watchesOf = (namespaces: readonly string[]): readonly Watched[] =>
   scopesOf(namespaces).flatMap((scope): Watched[] => [
     { kind: etcdUsers, scope, optional: true },
@@ -89,7 +89,7 @@ function usersAround(
 export function startUsers(options: ControllerOptions): Controller {
   const { kube, namespaces, metrics, budgets } = options;
   const concerned = new Concerned(budgets.caches);
-  /** Users that have had a pass. Another replica or installation can work in a namespace, and has the metrics then. */
+  /** Users that this replica has reconciled. Another replica or installation can work in a namespace, and has the metrics then. */
   const ours = new Set<string>();
   const onLeft = (key: string): void => {
     ours.delete(key);
@@ -122,7 +122,7 @@ export function startUsers(options: ControllerOptions): Controller {
       metrics.user(key, concerned.stateOf(key));
       return reconcileUser(ports, key, loop.isWatching() ? watched : undefined);
     },
-    // Passes mostly wait for the API server, and hundreds of users can come at once.
+    // Reconciles mostly wait for the API server, and hundreds of users can come at once.
     workers: 8,
   });
   const ports = portsOf(options, loop, 'user', sources);

@@ -18,7 +18,7 @@ import type { ObservedUser, SecretSeen } from './observed.ts';
 import { offerOf, passwordOf, type UserSources } from './offer.ts';
 import { commonNameOf, openValues, secretLabels, secretNameOf, secretType } from './secret.ts';
 
-/** Undefined if the EtcdUser does not exist, or is being deleted. */
+/** Reads an EtcdUser and all that it depends on. Undefined if it does not exist, or is being deleted. */
 export async function observeUser(sources: UserSources, at: Required<Name>): Promise<ObservedUser | undefined> {
   const user = await orAbsent(sources.kube.get(etcdUsers, at));
   if (user === undefined) sources.onGone(`${at.namespace}/${at.name}`);
@@ -75,7 +75,7 @@ async function formerOf({ kube }: UserSources, user: EtcdUser): Promise<Observed
 const isOwner = (user: EtcdUser, { metadata }: Secret): boolean =>
   metadata?.ownerReferences?.some(({ uid }) => uid === user.metadata?.uid) === true;
 
-/** The status remembers a Secret whose owner somebody has removed. */
+/** Whose Secret this is: this user's, an earlier one's of the same name, or others'. The status remembers a Secret whose owner somebody has removed. */
 function ownerOf(user: EtcdUser, secret: Secret): SecretSeen['belongsTo'] {
   const { uid, labels: its = {}, ownerReferences = [] } = { ...secret.metadata };
   const { name } = { ...user.metadata };

@@ -27,7 +27,7 @@ export interface ObservedUser {
   readonly formerSecret?: { readonly name: string; readonly uid: string };
 }
 
-/** What the cluster has for this user. */
+/** What the cluster provides for this user: its grant, the CAs and the password seed. */
 export interface Offer {
   /** With all defaults. */
   readonly cluster: EtcdCluster;
@@ -43,6 +43,7 @@ export interface Offer {
   readonly seed?: string;
 }
 
+/** The Secret of an EtcdUser, without its key and password. */
 export interface SecretSeen {
   readonly uid: string;
   readonly resourceVersion: string;
@@ -54,10 +55,10 @@ export interface SecretSeen {
   readonly values: Readonly<Record<string, string>>;
   /** The names of all values. */
   readonly keys: readonly string[];
-  /** It has the password that etcd has for the current turn. */
+  /** It has the password that etcd has for the current rotation. */
   readonly hasPassword: boolean;
   /** Absent unless a CA of the cluster has issued it for this user, and its key is there. */
   readonly certificate?: CertificateFacts;
-  /** `status.replacements`, when the login was written. */
+  /** `status.replacements`, when the credentials were written. */
   readonly replacements: number;
 }

@@ -27,6 +27,7 @@ interface Surroundings extends PassSources {
   readonly budgets?: Budgets;
 }
 
+/** What the EtcdUser controller reads from, with short-lived caches. */
 export interface UserSources extends Surroundings {
   readonly budgets: Budgets;
   readonly clusters: SharedReads<EtcdCluster>;
@@ -93,7 +94,7 @@ function grantOf(
   );
 }
 
-/** The controller of certificates decides which CAs applications trust, and writes them beside its certificate for them. */
+/** The CAs that applications trust, as PEM. The certificates controller decides that, and writes them into the cluster's client Secret. */
 const authoritiesIn = (client: Secret | undefined, cluster: EtcdCluster): string =>
   client?.metadata?.ownerReferences?.some(({ uid }) => uid === cluster.metadata?.uid) === true
     ? decode(client.data, 'ca.crt')
@@ -103,7 +104,10 @@ const pairOf = oncePerObject(({ data }: Secret) => pairIn(data, 'tls'));
 const factsOf = oncePerObject(({ certificate }: KeyPair) => certificateFacts(certificate));
 const hasIssued = oncePerKey(({ certificate }: KeyPair, leaf: string) => isFrom(leaf, certificate));
 
-/** Somebody can write another CA into its Secret. That controller uses a CA only when all members trust it, so this one follows its example. */
+/**
+ * The client CA, if it has issued the cluster's client certificate. Somebody can write another CA into its Secret. The certificates controller uses a CA only
+ * when all members trust it, so this one follows its example.
+ */
 export async function issuerOf(sources: UserSources, at: Required<Name>): Promise<KeyPair | undefined> {
   const names = tlsNames(at.name);
   const [authority, client] = await Promise.all([
@@ -114,7 +118,7 @@ export async function issuerOf(sources: UserSources, at: Required<Name>): Promis
   return pair !== undefined && hasIssued(pair, decode(client?.data, 'tls.crt')) ? pair : undefined;
 }
 
-/** Undefined if the cluster has another seed than the one with which etcd got the password. */
+/** Derives the password from the cluster's seed. Undefined if the cluster has another seed than the one with which etcd got the password. */
 export async function passwordOf(
   sources: UserSources,
   user: EtcdUser,

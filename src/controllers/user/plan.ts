@@ -37,7 +37,7 @@ export interface Issue {
 export type UserStep = Write | { readonly kind: 'Delete'; readonly name: string; readonly uid: string };
 
 export interface UserPlan extends State {
-  /** The status stays as it is until the next pass sees the result. */
+  /** The status stays as it is until the next reconcile sees the result. */
   readonly step?: UserStep;
   /** The status counts one more replacement. */
   readonly replaces?: true;
@@ -66,7 +66,7 @@ export const withoutKeys = waiting(
   'The cluster lacks the CA or the seed from which this login comes. The operator replaces it, and status.plan of the cluster says more.',
 );
 
-/** Stands for the text of the annotation, which can be long. */
+/** A hash of the annotation that asks for new credentials. Its text can be long. */
 export function requestOf({ user: { metadata } }: ObservedUser): string | undefined {
   const text = metadata?.annotations?.[annotations.replaceLogin];
   return text === undefined ? undefined : hash(text);
@@ -81,11 +81,11 @@ function isAskedToReplace(o: ObservedUser): boolean {
 
 const askedOf = ({ user }: ObservedUser): number => user.status?.replacements ?? 0;
 
-/** A new password needs the cluster, and a new certificate does not. */
+/** How many replacements the Secret can have now. A new password needs the cluster, and a new certificate does not. */
 const replacementsOf = (o: ObservedUser, given: Given): number =>
   o.access.login === 'Password' ? given.replacements : askedOf(o);
 
-/** The rule begins no turn before the status has shown the last one. */
+/** Whether the cluster is about to rotate the password. Its rule begins no rotation before the status has shown the last one. */
 const isNextTurnDue = (o: ObservedUser, given: Given): boolean =>
   replacementsOf(o, given) < askedOf(o) && given.password?.username === o.user.status?.username;
 
@@ -105,7 +105,7 @@ function readiness(o: ObservedUser, cluster: EtcdCluster, given: Given): State {
   return outageOf(cluster) ?? loginWorks(o);
 }
 
-/** Undefined while the cluster lacks something for it. */
+/** The Secret as it should be. Undefined while the cluster lacks something for it. */
 function wantedWrite(o: ObservedUser, offer: Offer, given: Given): Write | undefined {
   const { user, access, secret } = o;
   const replacements = replacementsOf(o, given);
@@ -119,7 +119,7 @@ function wantedWrite(o: ObservedUser, offer: Offer, given: Given): Write | undef
 
 const usernameOf = ({ access }: ObservedUser, password: Turn | undefined): string => password?.username ?? access.user;
 
-/** Also where no member asks for one: the application must have loaded it before the first member does. */
+/** Whether to keep or issue the client certificate. Also where no member asks for one: the application must load it before the first member does. */
 function wantedCertificate(o: ObservedUser, offer: Offer, replacements: number): Write['certificate'] | undefined {
   const { now, access, secret } = o;
   if (offer.authorities === '') return undefined;
@@ -132,7 +132,7 @@ function wantedCertificate(o: ObservedUser, offer: Offer, replacements: number):
 
 const usual = specDefaults.properties.tls.properties;
 
-/** An earlier CRD stored a `renewBefore` that is longer than the certificate. Each pass would then issue one. */
+/** The certificate's lifetime, and `renewBefore` capped at half of it. An earlier CRD stored a longer one: each reconcile would then issue a certificate. */
 function lifetimesOf({ spec: { tls } }: EtcdCluster): { readonly duration: number; readonly renewBefore: number } {
   const duration = durationMs(tls?.duration ?? usual.duration.default);
   return { duration, renewBefore: Math.min(durationMs(tls?.renewBefore ?? usual.renewBefore.default), duration / 2) };

@@ -1,10 +1,10 @@
-// The words for an EtcdUser whose login works. Pure.
+// The message for an EtcdUser whose login works. Pure.
 import { listedShortly, quoted } from '../../values/sentence.ts';
 import type { ObservedUser } from './observed.ts';
 import { clipped, type State } from './refusals.ts';
 import { secretNameOf } from './secret.ts';
 
-/** A tenant cannot read the cluster. So if its spec names no keys, only this message tells it which ones it has. */
+/** The Ready state. A tenant cannot read the cluster, so if its spec names no keys, only this message tells it which ones it has. */
 export function loginWorks({ user, access }: ObservedUser): State {
   const prefixes = clipped(listedShortly(access.permissions.map(({ prefix = '' }) => quoted(prefix))), 100);
   const keys = user.spec.permissions === undefined ? ` Use only keys that start with ${prefixes}.` : '';

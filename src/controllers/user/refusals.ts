@@ -1,5 +1,5 @@
-// Why an EtcdUser has no login that works, in words that lead to the field. Pure.
-// Danger avoided: a tenant learns which clusters other namespaces have. `NotDelegated` has only words from the EtcdUser itself.
+// Why an EtcdUser has no login that works, in messages that lead to the field. Pure.
+// Danger avoided: a tenant learns which clusters other namespaces have. `NotDelegated` quotes only the EtcdUser itself.
 import { clusterOfUser, type Refusal } from '../../crd/helpers/access.ts';
 import { maxUserBytes, mostAccounts } from '../../crd/helpers/accounts.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -12,6 +12,7 @@ import { inMiB } from '../../values/size-of.ts';
 import type { ObservedUser } from './observed.ts';
 import { secretNameOf } from './secret.ts';
 
+/** The state, reason and message from which the conditions of an EtcdUser are made. */
 export interface State {
   /** `stalled`: a person must act. */
   readonly state: 'ready' | 'waiting' | 'stalled';
@@ -22,7 +23,7 @@ export interface State {
 export const waiting = (reason: string, message: string): State => ({ state: 'waiting', reason, message });
 const stalled = (reason: string, message: string): State => ({ state: 'stalled', reason, message });
 
-/** So a message with the longest names still has at most 200 characters. */
+/** Truncates with an ellipsis, so that a message with the longest names still has at most 200 characters. */
 export const clipped = (text: string, most = 63): string =>
   text.length <= most ? text : `${text.slice(0, most - 1)}…`;
 
@@ -64,7 +65,7 @@ function wordsOf(refusal: Refusal, { user, access }: ObservedUser): string {
   }[refusal.reason];
 }
 
-/** A login that works stays, and its certificate is still renewed. */
+/** Stalls a user whose namespace is too large for the cluster to read. A login that works stays, and its certificate is still renewed. */
 function oversized({ isOversized, offer, user }: ObservedUser): State | undefined {
   if (isOversized !== true || offer?.grant?.given?.generation === user.metadata?.generation) return undefined;
   return stalled(
@@ -113,7 +114,7 @@ function takenSecret({ user, secret }: ObservedUser): State | undefined {
 export const secretRefused = (words: string): State =>
   stalled('SecretRefused', `Kubernetes refuses the Secret, and the operator tries again: ${withFullStop(words)}`);
 
-/** No login works now. An alarm stops only writes. */
+/** Why no login works now, if the cluster serves no clients. An alarm does not count: it stops only writes. */
 export function outageOf(cluster: EtcdCluster): State | undefined {
   const { spec, status } = cluster;
   if (isStandby(cluster))

@@ -29,7 +29,7 @@ export function reportUser(o: ObservedUser, plan: UserPlan): EtcdUserStatus | un
 const loginOf = ({ user, access, offer }: ObservedUser): EtcdUserStatus['login'] =>
   offer?.grant?.given === undefined ? user.status?.login : access.login;
 
-/** A deleted Secret counts once, because its UID goes in the same write. */
+/** The status fields that count replacements. A deleted Secret counts once, because its UID goes in the same write. */
 function replacements(o: ObservedUser, { replaces }: UserPlan): Changes {
   const { secret, replacements: before = 0, replacementRequest } = { ...o.user.status };
   if (secret === undefined) return { replacementRequest: requestOf(o) };
@@ -61,7 +61,7 @@ function noted({ user, now }: ObservedUser, { uid, replacements: count, values, 
   return withoutUndefined<Noted>({ uid, replacements: count, authorities, issuer, caChangeTime });
 }
 
-/** Milliseconds since the epoch. Undefined: no login that was replaced works. */
+/** When the replaced credentials stop working, in milliseconds since the epoch. Undefined: none work. */
 function formerEnd(o: ObservedUser, secret: SecretSeen): number | undefined {
   const { username, formerLoginEndTime, certificateExpiryTime, secret: before } = { ...o.user.status };
   const known = formerLoginEndTime === undefined ? undefined : milliseconds(formerLoginEndTime);

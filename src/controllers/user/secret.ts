@@ -14,8 +14,8 @@ export const secretLabels = ({ metadata }: EtcdUser): Record<string, string> => 
 });
 
 /**
- * The Service for clients outlives each member. Its name has no DNS domain: a certificate from another issuer must have only this form.
- * `authorities`: as PEM.
+ * The entries of the Secret that are not confidential. The host is the client Service, which outlives each member. Its name has no DNS domain: a certificate
+ * from another issuer must have only this form. `authorities`: as PEM.
  */
 export function openValues(user: EtcdUser, username: string, authorities: string): Record<string, string> {
   const { namespace, name } = clusterOfUser(user);
@@ -24,6 +24,6 @@ export function openValues(user: EtcdUser, username: string, authorities: string
   return { type: 'etcd', provider: 'etcd-operator', endpoints: uri, host, port, uri, username, 'ca.crt': authorities };
 }
 
-/** etcd takes a common name as a user, and its JSON gateway refuses one. So a certificate beside a password has none. */
+/** The common name of the user's certificate. None beside a password: etcd takes a common name as a user, and its JSON gateway refuses one. */
 export const commonNameOf = ({ login, user }: Access): string | undefined =>
   login === 'Certificate' ? user : undefined;

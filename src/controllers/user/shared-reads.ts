@@ -5,9 +5,10 @@ import type { Kube, Name } from '../../kube/kube.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { sizeOf } from '../../values/size-of.ts';
 
-/** No watch tells about Secrets. */
+/** How long a read is reused. Short, because no watch tells about Secrets. */
 const sharedMs = 2_000;
 
+/** A short-lived cache of GETs, which also joins concurrent ones. */
 export interface SharedReads<T> {
   /** Undefined if the object does not exist. */
   readonly get: (at: Required<Name>) => Promise<T | undefined>;
