@@ -1,4 +1,4 @@
-// Executes the act that runs beside the plan. Its failure ends no pass, and changes no condition of the cluster.
+// Executes the background act, which runs in addition to the plan. Its failure does not end the reconcile, and changes no condition of the cluster.
 import { disposition, EtcdError, KubeError } from '../../errors.ts';
 import type { Act } from './gates/rule.ts';
 import type { RefusedStep } from './observed/auth/grants.ts';
@@ -7,12 +7,13 @@ import { targetOf, type Step } from './steps/step.ts';
 export interface Outcome {
   /** The targets of the steps that have succeeded. */
   readonly done: readonly string[];
+  /** All steps have succeeded. */
   readonly isWhole: boolean;
   /** The step that failed, if the failure does not end by itself. */
   readonly refused?: Omit<RefusedStep, 'at'>;
 }
 
-/** The first failure ends the act: the notes after a step say that the step is done. */
+/** Executes the steps in order. The first failure ends the act, because the notes written after a step say that the step is done. */
 export async function actAside({ steps }: Act, execute: (step: Step) => Promise<void>): Promise<Outcome> {
   const done: string[] = [];
   for (const step of steps) {
@@ -32,12 +33,13 @@ export async function actAside({ steps }: Act, execute: (step: Step) => Promise<
   return { done, isWhole: true };
 }
 
-/** A step that is still wanted is refused again before this time has passed. */
+/** How long a refused step is remembered. A step that is still wanted is refused again before this time has passed. */
 const refusalCountsMs = 60_000;
 
 export const recentRefusals = (all: readonly RefusedStep[], now: number): readonly RefusedStep[] =>
   all.filter(({ at }) => at <= now && now - at < refusalCountsMs);
 
+/** The refused steps after this outcome: drops those that have expired or succeeded, and adds the new one. */
 export const refusalsAfter = (
   all: readonly RefusedStep[],
   { done, refused }: Outcome,

@@ -58,9 +58,9 @@ export interface ClusterOptions extends ControllerOptions {
 }
 
 export interface ClusterController extends Controller {
-  /** The number of clusters in a share of the namespaces, whichever replica has it. */
+  /** The number of clusters in a shard of the namespaces, whichever replica owns it. */
   readonly clustersIn: (share: number) => number;
-  /** For the next replica. */
+  /** Serializes the running timers, as a handover note for the next replica. */
   readonly note: () => string | undefined;
   /** The last observation of this cluster (`namespace/name`). */
   readonly observed: (key: string) => Observed | undefined;
@@ -68,7 +68,7 @@ export interface ClusterController extends Controller {
   readonly visit: (key: string) => Promise<Observed | undefined>;
 }
 
-/** Shorter than a minute: after a longer break between two observations every timer begins again (assess/timers.ts). */
+/** Retry backoff of a failed reconcile. Shorter than a minute: after a longer gap between two observations all timers restart (assess/timers.ts). */
 const backOff: BackOff = { firstMs: 250, maxMs: 30_000 };
 
 export function startClusters(options: ClusterOptions): ClusterController {
@@ -77,11 +77,11 @@ export function startClusters(options: ClusterOptions): ClusterController {
   const limit = new ClusterLimit(options.budgets.limits.clusters);
   const { shares = allOpen } = options;
   const census = new Census();
-  // Before the loop listens, and begins the first passes.
+  // Registered before the loop's own listener, which begins the first reconciles.
   shares.listen({ opened: (_, notes) => memory.inherit(JSON.stringify(notes), Date.now()) });
   const turns = new Turns(Date.now, (key) => memory.noteChange(key, undefined) && loop.enqueue(key));
   const precedence = new Precedence((key) => turns.isStuck(key));
-  // After a start, a refused cluster must not take the room of one that the watch reports later.
+  // After a start, a refused cluster must not take the slot of one that the watch reports later.
   const askForPass = (key: string, ms = limit.isTold(key) ? recheckMs : turns.gatherMs(key)): void =>
     ms > 0 ? loop.later(key, ms) : loop.enqueue(key);
   const loop: Loop = startLoop(options, {
@@ -90,7 +90,7 @@ export function startClusters(options: ClusterOptions): ClusterController {
     onChange: listener(options.etcd, { memory, precedence, census, shares, limit }, askForPass),
     onGap: () => memory.noteGap(),
     onRefused(key, refusal) {
-      // Its metrics would go on with the last state.
+      // Otherwise its metrics would keep showing the last state.
       forget(ports, key);
       return inaccessible.noteRefusedLease(key, refusal);
     },
@@ -123,6 +123,7 @@ export function startClusters(options: ClusterOptions): ClusterController {
   };
 }
 
+/** The state that watch events update. */
 interface Known {
   readonly memory: Memory;
   readonly precedence: Precedence;
@@ -131,7 +132,7 @@ interface Known {
   readonly limit: ClusterLimit;
 }
 
-/** Finds the clusters that a change concerns. */
+/** Returns the handler of watch events: it updates the state, and enqueues the clusters that a change affects. */
 function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOptions['onChange'] {
   const { memory, precedence, census, shares, limit } = known;
   const enqueue = (key: string, change: Change, version?: string): void => {
@@ -150,7 +151,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
   const clusterChanged = (key: string, cluster: EtcdCluster, change: Change): void => {
     precedence.note(key, cluster, change);
     limit.note(key, cluster, change);
-    // A refused cluster is no work, so it does not move shares between replicas.
+    // A refused cluster is no work, so it does not move shards between replicas.
     census.note(key, change !== 'DELETED' && !limit.isTold(key));
     enqueue(key, change, cluster.metadata?.resourceVersion);
     // Mostly a status: the replica that works there has seen the changes so far.
@@ -176,6 +177,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
   };
 }
 
+/** Wires the dependencies of a reconcile: clients, memory, log, Events and metrics. */
 function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessible: Inaccessible): Ports {
   const { kube, writer, etcd, settings, agents, metrics, log, events, mayWrite, namespaces, budgets } = options;
   return {
@@ -209,7 +211,7 @@ function portsOf(options: ClusterOptions, memory: Memory, loop: Loop, inaccessib
   };
 }
 
-/** The passes take turns and give them back, and rest while they wait. */
+/** Adds the concurrency limit for new clusters: reconciles acquire and release slots, and are requeued less often while they wait. */
 const withTurns = (ports: Ports, turns: Turns, metrics: Metrics): Ports => ({
   ...ports,
   sources: { ...ports.sources, takeTurn: (key) => turns.take(key) },
@@ -221,7 +223,10 @@ const withTurns = (ports: Ports, turns: Turns, metrics: Metrics): Ports => ({
   },
 });
 
-/** Each Event is a write to the etcd of Kubernetes. `status.history` and the log still have each step of a creation. */
+/**
+ * Drops the Normal Events of a cluster that is being created while others wait for its slot. Each Event is a write to the etcd of Kubernetes.
+ * `status.history` and the log still have each step of a creation.
+ */
 const withoutSteps = (events: EventRecorder, turns: Turns): EventRecorder => ({
   flush: () => events.flush(),
   record(about, told) {
@@ -245,6 +250,7 @@ function watched(namespaces: readonly string[]): readonly Watched[] {
   return [...ofScopes, { kind: nodes, scope: {}, optional: true }];
 }
 
+/** `namespace/name` of the EtcdCluster that an object belongs to. Undefined if it names no valid one. */
 function clusterKeyOf(object: KubeObject & Partial<Pick<EtcdOperation, 'spec'>>): string | undefined {
   const { namespace } = object.metadata ?? {};
   const cluster = clusterOf(object);
@@ -262,11 +268,14 @@ const ownerOf = (metadata: KubeObject['metadata']): string | undefined =>
   metadata?.ownerReferences?.find((each) => each.kind === etcdClusters.kind)?.name ??
   metadata?.labels?.[labels.cluster];
 
-// Finds the moment when a member begins to end, and the moment when its Pod no longer exists. In between, a Pod can change again and again.
+// Detects when the Pod of a member begins to terminate, and when it is gone. In between, a Pod can change again and again.
 
 type PodObject = KubeObject & Pick<Pod, 'status'>;
 
-/** Calls `enqueue` once for each of the two moments. `address`: of a process that possibly still runs. */
+/**
+ * Returns a watch handler that calls `enqueue` once when a member Pod begins to terminate, and once when it is gone. `address`: of a process that possibly
+ * still runs.
+ */
 export function onPodEnd(
   enqueue: (pod: KubeObject, address?: string) => void,
 ): (pod: PodObject, change: Change) => void {
@@ -301,6 +310,7 @@ function onNodeChange(
   };
 }
 
+/** The fields of a Node that affect decisions, as a string to compare. */
 function fieldsOf(node: NodeObject): string {
   const taints = (node.spec?.taints ?? []).map(({ key, value = '', effect }) => `${key}=${value}:${effect}`).sort();
   return JSON.stringify([nodeFacts(node), taints, node.metadata?.deletionTimestamp]);

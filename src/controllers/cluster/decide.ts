@@ -1,11 +1,11 @@
-// All decisions of one pass: the plan, and the act beside it. Pure.
+// All decisions of one reconcile: the plan, and the background act. Pure.
 import { oncePerObject } from '../../values/memo.ts';
 import type { Act } from './gates/rule.ts';
 import type { Observed } from './observed/observed.ts';
 import { planAside, planCluster, type Plan } from './plan.ts';
 import { faultPlan } from './report/plan.ts';
 
-/** A rule that throws is a fault of the operator. The pass fails, and the status says so. */
+/** Computes the plan and the background act, once per observation. A rule that throws is a fault of the operator. The pass fails, and the status says so. */
 export const decide = oncePerObject(
   (o: Observed): { readonly decided: Plan; readonly aside?: Act | undefined; readonly bug?: unknown } => {
     try {

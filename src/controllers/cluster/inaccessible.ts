@@ -1,4 +1,4 @@
-// Clusters whose status is old, because Kubernetes refuses what the operator needs for them. A metric, Events and /readyz tell it instead.
+// Tracks clusters whose status is stale, because Kubernetes denies what the operator needs for them. A metric, Events and /readyz report it instead.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { orAbsent } from '../../kube/absent.ts';
 import type { ControllerOptions } from '../runtime/loop.ts';
@@ -19,7 +19,10 @@ export class Inaccessible {
     this.#options.metrics.inaccessible(this.#clusters.size);
   }
 
-  /** Without the Lease, the operator writes nothing but an Event. Resolves to whether the cluster exists. */
+  /**
+   * Reports that the Lease of the cluster's namespace is refused. Without it, the operator writes nothing but an Event. Resolves to whether the cluster
+   * exists.
+   */
   async noteRefusedLease(key: string, refusal: Error): Promise<boolean> {
     const { kube, events, metrics } = this.#options;
     const [namespace = '', name = ''] = key.split('/');
@@ -35,7 +38,10 @@ export class Inaccessible {
     return true;
   }
 
-  /** For /readyz. Not a refused Lease: the quota of one tenant would make the operator unready, and its budget would block drains. */
+  /**
+   * The error for /readyz, if a permission is missing. Not for a refused Lease: the quota of one tenant would make the operator unready, and its
+   * PodDisruptionBudget would block drains.
+   */
   denied(): string | undefined {
     const [key, why] = [...this.#clusters].find(([, denied]) => denied !== undefined) ?? [];
     return why && `the operator is not allowed to update the status of ${key}: ${why}`;

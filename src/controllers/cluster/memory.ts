@@ -25,6 +25,7 @@ import { WatchedSchedules } from './schedules-watch.ts';
 import { targetOf, type Step } from './steps/step.ts';
 import { WatchedUsers } from './users-watch.ts';
 
+/** What is remembered of one cluster. */
 interface Entry {
   reads?: KubeReads | undefined;
   /** When an observation last read all objects. */
@@ -32,12 +33,13 @@ interface Entry {
   observed?: Observed;
   /** The members that the last observation has asked. */
   asked?: readonly Asked[];
-  /** Until then, a pulse stands in for an observation. */
+  /** The cluster is idle until then: a health probe replaces the observation. */
   restsUntil?: number | undefined;
+  /** The number of health probes so far. */
   pulses?: number;
   /** An object has changed since the last observation began, so what that observation has read is possibly old. */
   changed: boolean;
-  /** For the running observation. */
+  /** Aborts the running observation. */
   outdated?: AbortController;
   earlier?: EarlierObservation | undefined;
   refusal?: Refusal | undefined;
@@ -62,6 +64,7 @@ interface Moved {
   readonly at: number;
 }
 
+/** Kubernetes has refused to create the Pods that check new images. `at`: when. */
 interface RefusedImagePods extends NonNullable<EarlierObservation['imagePodsRefused']> {
   readonly at: number;
 }
@@ -73,6 +76,7 @@ export interface Refusal extends Failure {
   readonly isRefused?: boolean;
 }
 
+/** In-memory state of all clusters between reconciles: cached reads, the last observation, timers and failures. Keys are `namespace/name`. */
 export class Memory {
   readonly #entries = new Map<string, Entry>();
   readonly #watchesAlive: () => boolean;
@@ -88,7 +92,7 @@ export class Memory {
     this.#budget = new MemoryBudget(budgets);
   }
 
-  /** For the next operator process. */
+  /** Serializes the running timers for the next operator process. */
   note(now: number): string | undefined {
     const observations = [...this.#entries].flatMap(([key, { earlier }]) =>
       earlier === undefined ? [] : [[key, earlier] as const],
@@ -96,13 +100,16 @@ export class Memory {
     return noteOf(new Map(observations), now);
   }
 
-  /** Continues what the last operator process has seen. */
+  /** Resumes the timers in the handover note of the previous operator process. */
   inherit(note: string | undefined, now: number): void {
     this.operations.clear();
     for (const [key, earlier] of observationsIn(note, now)) this.#entry(key).earlier = earlier;
   }
 
-  /** Undefined: the cluster does not rest, so a whole pass is due. A pulse counts as an observation that sees no timer. */
+  /**
+   * Returns the input of the next health probe. Undefined: the cluster is not idle, so a full reconcile is due. A probe counts as an observation that sees
+   * no timer.
+   */
   pulse(key: string, now: number): Pulse | undefined {
     const entry = this.#entries.get(key);
     if (entry === undefined || this.#readsOf(entry, now) === undefined) return undefined;
@@ -112,16 +119,19 @@ export class Memory {
     return { observed, asked, turn: pulses };
   }
 
+  /** Marks the cluster as idle until this time, and compresses its cached reads. Undefined: it is not idle. */
   rests(key: string, until: number | undefined): void {
     const entry = this.#entry(key);
     entry.restsUntil = until;
     if (until !== undefined && entry.reads !== undefined) entry.reads = packed(entry.reads);
   }
 
+  /** The cached reads, unless a watch is down or they are stale. */
   #readsOf(entry: Entry, now: number): KubeReads | undefined {
     return this.#watchesAlive() && !isOld(entry, now) ? entry.reads : undefined;
   }
 
+  /** Returns what the new observation can reuse, and resets the change flag, the idle time and the abort signal. */
   recall(key: string, now: number): Remembered {
     const entry = this.#entry(key);
     const { earlier, refusal, observed: last } = entry;
@@ -153,7 +163,7 @@ export class Memory {
     return this.#entries.size;
   }
 
-  /** For the debug pages. */
+  /** The last observation of the cluster. */
   observed(key: string): Observed | undefined {
     return this.#entries.get(key)?.observed;
   }
@@ -164,14 +174,14 @@ export class Memory {
     return [...this.#entries].flatMap(([key, entry]) => (isOn(entry) ? [key] : []));
   }
 
-  /** Undefined: the namespace has room for this observation. Otherwise the last one is dropped too. */
+  /** Reserves memory for this observation. Returns an error if its namespace is over budget, and then drops the last observation too. */
   refusalToKeep(key: string, observed: Observed): KubeError | undefined {
     const refusal = this.#budget.refusalOf(key, observed);
     if (refusal !== undefined) Object.assign(this.#entry(key), { observed: undefined, reads: undefined });
     return refusal;
   }
 
-  /** Returns the addresses of members that the observation before has asked, and this one has not. */
+  /** Stores the observation. Returns the addresses of members that the previous observation queried, and this one did not. */
   noteObservation(key: string, { observed, asked }: Observation): readonly string[] {
     const entry = this.#entry(key);
     const before = entry.asked ?? [];
@@ -182,7 +192,7 @@ export class Memory {
     return hostsOf(before).filter((address) => !hostsOf(asked).includes(address));
   }
 
-  /** False if the change is only the operator's own write of the status. */
+  /** Invalidates the cached reads after a watch event. False if the change is only the operator's own write of the status. */
   noteChange(key: string, version: string | undefined): boolean {
     const entry = this.#entries.get(key);
     if (entry?.writtenVersion !== undefined && entry.writtenVersion === version) return false;
@@ -190,12 +200,12 @@ export class Memory {
     return true;
   }
 
-  /** A member begins to end, so the running observation is given up. */
+  /** Aborts the running observation, because a member begins to terminate. */
   noteEnd(key: string): void {
     this.#entries.get(key)?.outdated?.abort();
   }
 
-  /** For a deleted cluster. Returns the addresses of its members. */
+  /** Drops all state of a deleted cluster. Returns the addresses of its members. */
   forget(key: string): readonly string[] {
     const before = this.#entries.get(key)?.asked ?? [];
     this.#entries.delete(key);
@@ -204,7 +214,7 @@ export class Memory {
     return hostsOf(before);
   }
 
-  /** A watch had a gap, so any object has possibly changed. */
+  /** Invalidates all cached reads: a watch had a gap, so any object has possibly changed. */
   noteGap(): void {
     this.operations.clear();
     for (const entry of this.#entries.values()) Object.assign(entry, { reads: undefined, changed: true });
@@ -218,7 +228,7 @@ export class Memory {
     return refusal.degrades && held.some((h) => h.reason === refusal.plan) ? refusal : undefined;
   }
 
-  /** Returns for how long passes have failed. From `patienceMs` on, the status shows the refusal. */
+  /** Records a failed reconcile, and returns for how long reconciles have failed. After `patienceMs`, the status shows the failure. */
   failed(key: string, now: number, patienceMs: number, refusal: Refusal): number {
     const entry = this.#entry(key);
     entry.reads = undefined;
@@ -246,7 +256,7 @@ export class Memory {
     Object.assign(entry, { reads: undefined, changed: true, refusedAside });
   }
 
-  /** The operator could not observe, so timers begin again. A volume that still has to grow has had to all the time. */
+  /** Restarts the timers after a failed observation. `growing` timers continue: a volume that is still too small has been so all the time. */
   observationFailed(key: string): void {
     const entry = this.#entries.get(key);
     if (entry?.earlier === undefined) return;
@@ -254,7 +264,7 @@ export class Memory {
     entry.earlier = { ...entry.earlier, since: Object.fromEntries(lasting) };
   }
 
-  /** Called before the steps. A move of leadership counts also when it fails: some never succeed. */
+  /** Counts a planned leadership transfer. Called before the steps, so a transfer also counts when it fails: some never succeed. */
   trying(key: string, o: Observed, planned: readonly Step[]): void {
     if (!planned.some(({ kind }) => kind === 'MoveLeader')) return;
     const entry = this.#entry(key);
@@ -273,6 +283,7 @@ export class Memory {
     return { inARow, lately: entry.acts.filter((each) => each.steps === steps).length };
   }
 
+  /** Caches the written cluster, and remembers its resourceVersion to recognize the watch event of this write. */
   reported(key: string, reads: KubeReads, written: EtcdCluster): void {
     const entry = this.#entry(key);
     if (!entry.changed) entry.reads = this.#budget.ifRoom(key, { ...reads, cluster: written });
@@ -280,6 +291,7 @@ export class Memory {
     entry.writtenVersion = written.metadata?.resourceVersion;
   }
 
+  /** Clears the failure state after a successful reconcile. Keeps the cached reads only if there was no act and no change. */
   succeeded(key: string, observation: Observation, plan: Plan): void {
     const entry = this.#entry(key);
     if (plan.kind !== 'act') entry.carriedOut = undefined;
@@ -298,12 +310,13 @@ export class Memory {
 
 const hostsOf = (asked: readonly Asked[]): readonly string[] => asked.map(({ host }) => host);
 
-/** After this time a transfer of leadership has a new chance. */
+/** How long leadership transfers are remembered. Afterwards a transfer is tried again. */
 const movesCountMs = 600_000;
 
 /** After this time the operator tries again to check images in Pods. */
 const refusalCountsMs = 300_000;
 
+/** The leadership transfers and refusals that have not expired, for the next observation. */
 function lately(
   { moved, imagePodsRefused: refused, passwordsRefused, refusedAside = [] }: Entry,
   now: number,
@@ -318,9 +331,13 @@ function lately(
   };
 }
 
+/** The window in which repeats of the same steps are counted. */
 const latelyMs = 60_000;
 
-/** The operator does not watch volumes, StorageClasses and admission policies. While a decision depends on them, it reads them each minute. */
+/**
+ * Whether the cached reads have unwatched objects that are due again. The operator does not watch volumes, StorageClasses and admission policies. While a
+ * decision depends on them, it reads them each minute.
+ */
 const isOld = ({ reads, readAt = 0 }: Entry, now: number): boolean =>
   reads !== undefined &&
   now - readAt >= unwatchedMs &&
@@ -328,15 +345,16 @@ const isOld = ({ reads, readAt = 0 }: Entry, now: number): boolean =>
 
 const unwatchedMs = 60_000;
 
-/** More than any cluster needs in a minute. */
+/** Bounds the list of recent acts. More than any cluster needs in a minute. */
 const mostActs = 300;
 
 /** After a longer break between two observations every timer begins again. */
 const longestMs = 60_000;
 
-/** Time synchronization sets clocks back by less. */
+/** Timers restart if the clock goes back by this much. Time synchronization sets clocks back by less. */
 const setBackMs = 1_000;
 
+/** Extracts what the next observation needs from this one: learner lag, raft snapshot counts and timers. */
 function earlierObservation(o: Observed): EarlierObservation {
   const learners: Record<string, number> = {};
   for (const m of o.members) {
@@ -347,7 +365,7 @@ function earlierObservation(o: Observed): EarlierObservation {
   return { now: o.now, learners, raftSnapshots, numbersAt: o.earlier?.numbersAt ?? 0, since: timerStarts(o) };
 }
 
-/** The status that was just written has the sizes of this observation, if they were due. */
+/** Updates `numbersAt`. The status that was just written has the sizes of this observation, if they were due. */
 const withNumbersWritten = (observation: EarlierObservation): EarlierObservation =>
   observation.now - observation.numbersAt >= numbersEveryMs
     ? { ...observation, numbersAt: observation.now }

@@ -1,6 +1,6 @@
-// Who goes first. The stages have all rules in their order, with what each one needs, and the first rule that acts decides.
-// A rule that waits says what is missing meanwhile (`lacks`), and the later rules that need it are not asked.
-// A wait names needs and no rules, so a new rule is not forgotten in the waits of others.
+// Chooses the plan. The stages list all rules in order, with what each one needs, and the first rule that acts decides.
+// A rule that waits says what is missing meanwhile (`lacks`), and later rules that need it are skipped.
+// A wait names needs and not rules, so a new rule is not forgotten in the waits of others.
 import type { Reason } from '../../crd/reasons.ts';
 import { retrying } from '../../values/sentence.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
@@ -16,7 +16,7 @@ export interface StagedRule extends Rule {
   readonly repairs?: true;
 }
 
-/** In the order in which they are asked. */
+/** All rules of all stages, in evaluation order. */
 export const rules: readonly StagedRule[] = stages.flatMap((stage) =>
   stage.rules.map(({ rule, needs, ...entry }) => ({
     ...rule,
@@ -28,15 +28,17 @@ export const rules: readonly StagedRule[] = stages.flatMap((stage) =>
 const lacksNeed = ({ needs }: StagedRule, lacks: Lacks): boolean =>
   lacks === 'everything' || lacks.some((need) => needs.includes(need));
 
-/** The names of the rules that the plan does not ask while this is missing. */
+/** The names of the rules that are skipped while these needs are unmet. */
 export const rulesWithout = (lacks: Lacks): readonly string[] =>
   rules.filter((rule) => lacksNeed(rule, lacks)).map(({ name }) => name);
 
+/** The decision of one reconcile: an act, a wait or stall, or nothing to do. */
 export type Plan = (Act | Held | Settled) & {
   /** Other waits, and other problems that need a person, in the order of the rules. */
   readonly held: readonly Held[];
 };
 
+/** The plan of a cluster that matches its spec: nothing to do. */
 export interface Settled {
   readonly kind: 'settled';
   readonly reason: Reason;
@@ -58,7 +60,7 @@ interface AsideRule extends StagedRule {
   readonly concerns: (o: Observed) => boolean;
 }
 
-/** These work beside the plan: their acts are in no condition, and no wait of another rule holds them back unless a need is missing. */
+/** Rules that run in addition to the plan: their acts show in no condition, and a wait of another rule blocks them only through an unmet need. */
 export const asideRules: readonly AsideRule[] = [
   { ...tenantNamespaces, needs: [], concerns: (o) => o.networkPolicy !== undefined },
   {
@@ -68,7 +70,7 @@ export const asideRules: readonly AsideRule[] = [
   },
 ];
 
-/** For a pass whose plan has no act, or an act that is refused again. */
+/** Chooses the background act. Only for a reconcile whose plan has no act, or an act that is refused again. */
 export function planAside(o: Observed, plan: Plan): Act | undefined {
   if (plan.kind === 'act' && (o.refused === undefined || plan.lacks !== undefined)) return undefined;
   const rule = asideRules.find((each) => each.concerns(o) && ask([each], o, []).act !== undefined);
@@ -98,6 +100,7 @@ function overtake(
 const anyAct = (): boolean => true;
 const doesNotYield = (act: Act): boolean => act.yields !== true;
 
+/** The result of evaluating rules: the first act, and the waits before it. */
 interface Asked {
   readonly act?: Act;
   readonly held: readonly Held[];
@@ -105,7 +108,7 @@ interface Asked {
   readonly rest: readonly StagedRule[];
 }
 
-/** Asks the rules in order, until one acts. */
+/** Evaluates the rules in order until one returns an act that `takes` accepts. Skips rules with an unmet need. */
 function ask(
   rules: readonly StagedRule[],
   o: Observed,
@@ -123,6 +126,7 @@ function ask(
   return { held, rest: [] };
 }
 
+/** The plan if no rule acts: the first stall, else the first wait, else settled. */
 function withoutAct(o: Observed, held: readonly Held[]): Plan {
   const unsettled = held.filter((h) => h.settles !== true);
   const headline = unsettled.find((h) => h.kind === 'stalled') ?? unsettled[0];

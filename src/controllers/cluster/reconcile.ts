@@ -26,18 +26,19 @@ import { pulseEveryMs, restsUntil } from './scheduling/rest.ts';
 import type { Clients } from './steps/definition.ts';
 import { execute, isFinal, type Step, type StepKind } from './steps/step.ts';
 
-/** What executes the steps. */
+/** The clients and hooks with which steps are executed. */
 export interface Actors extends Clients {
   /** Throws if another replica or operator can soon work in the namespace. */
   readonly mayWrite: (namespace: string) => void;
   readonly onStep: (kind: StepKind, result: 'ok' | 'failed') => void;
 }
 
+/** The dependencies of a reconcile: what it reads from, acts through, remembers in and reports to. */
 export interface Ports {
   readonly sources: Sources;
   readonly actors: Actors;
   readonly memory: Memory;
-  /** Asks for the next pass, in milliseconds. */
+  /** Requeues the cluster after this many milliseconds. */
   readonly later: (key: string, ms: number) => void;
   /** For the log and the Events: called when the plan has changed, and for each new warning. */
   readonly onDecision: (cluster: EtcdCluster, status: EtcdClusterStatus, plan: Plan, event: Told) => void;
@@ -47,7 +48,7 @@ export interface Ports {
   readonly onAccess: (key: string, denied: string | undefined) => void;
 }
 
-/** `key` is `namespace/name`. A throw makes the queue back off. */
+/** Probes an idle cluster, and runs a full reconcile if it is not idle or has changed. `key` is `namespace/name`. A throw makes the queue back off. */
 export async function reconcileCluster(ports: Ports, key: string): Promise<void> {
   const pulse = ports.memory.pulse(key, ports.sources.now());
   if (pulse !== undefined && (await isAsObserved(ports.sources.etcd, pulse)))
@@ -58,7 +59,7 @@ export async function reconcileCluster(ports: Ports, key: string): Promise<void>
 async function passOver(ports: Ports, key: string): Promise<void> {
   const observation = withinBudget(ports, key, await observeToDecide(ports, key));
   if (observation === undefined) return forget(ports, key);
-  // The watch that reported the end of a member has also asked for the next pass.
+  // The watch that reported the terminating member has also enqueued the next reconcile.
   if (observation === 'outdated') return;
   if ('denied' in observation) return reportDenied(ports, key, observation);
   closeConnections(ports, ports.memory.noteObservation(key, observation));
@@ -81,7 +82,10 @@ async function passOver(ports: Ports, key: string): Promise<void> {
   }
 }
 
-/** If the same steps repeat, something else undoes them. The error makes the queue back off: otherwise the two would write without a pause. */
+/**
+ * Executes the steps of the plan, and throws if they repeat too often. If the same steps repeat, something else undoes them. The error makes the queue
+ * back off: otherwise the two would write without a pause.
+ */
 async function carryOut(
   ports: Ports,
   key: string,
@@ -95,7 +99,7 @@ async function carryOut(
   throw new KubeError('Undone', `${message} Something else undoes this change each time`);
 }
 
-/** Resolves to the time until the next pass. Never zero: something else can undo the act each time. */
+/** Executes the background act, if any. Resolves to the time until the next pass. Never zero: something else can undo the act each time. */
 async function carryOutAside(
   ports: Ports,
   key: string,
@@ -118,7 +122,7 @@ async function carryOutAside(
 
 const asideAgainMs = 1_000;
 
-/** A step that fails ends the pass, and the next observation decides again. */
+/** Executes the steps in order. A step that fails ends the pass, and the next observation decides again. */
 export async function actOnCluster(actors: Actors, o: Observed, steps: readonly Step[]): Promise<void> {
   for (const step of steps) {
     actors.mayWrite(clusterName(o).namespace);
@@ -132,13 +136,15 @@ export async function actOnCluster(actors: Actors, o: Observed, steps: readonly 
   }
 }
 
+/** How many reconciles in a row can execute the same steps before that is an error. */
 const mostInARow = 5;
 
-/** In a minute. More than one each two seconds, because the operator notifies a silent kubelet that often. */
+/** How often the same steps can run in a minute. More than once in two seconds, because the operator notifies a silent kubelet that often. */
 const mostLately = 40;
 
 type Seen = Awaited<ReturnType<typeof observeCluster>>;
 
+/** Observes the cluster, from scratch if it was recreated. A failed or denied observation restarts the timers. */
 async function observeToDecide(ports: Ports, key: string): Promise<Seen> {
   try {
     const observation = await observeAgainToAct(ports, key);
@@ -162,15 +168,15 @@ function isCreatedAgain(remembered: Observed | undefined, observation: Seen): bo
 }
 
 /**
- * The remembered objects are good enough for doing nothing. Before an act the operator reads everything again. Before a step that cannot be
- * undone, its lists are consistent.
+ * Observes from cached reads, which are good enough for doing nothing. Before an act it reads everything again, and before a step that cannot be undone it
+ * uses consistent lists.
  */
 async function observeAgainToAct(ports: Ports, key: string): Promise<Seen> {
   const [namespace = '', name = ''] = key.split('/');
   const { reads, ...remembered } = ports.memory.recall(key, ports.sources.now());
   const observeWith = (more: Partial<Remembered>) =>
     observeCluster(ports.sources, { namespace, name }, { ...remembered, ...more });
-  // The copy unpacks the Pods of a resting cluster, once for the whole pass.
+  // The spread decompresses the Pods of an idle cluster, once for the whole pass.
   let observation = await observeWith(reads === undefined ? {} : { reads: { ...reads } });
   if (reads !== undefined && stepsAfter(observation).length > 0) observation = await observeWith(lastOf(observation));
   return stepsAfter(observation).some(isFinal)
@@ -178,6 +184,7 @@ async function observeAgainToAct(ports: Ports, key: string): Promise<Seen> {
     : observation;
 }
 
+/** The steps that this observation leads to: those of the plan and of the background act. */
 function stepsAfter(observation: Seen): readonly Step[] {
   if (typeof observation !== 'object' || 'denied' in observation) return [];
   const { decided, aside } = decide(observation.observed);
@@ -187,21 +194,21 @@ function stepsAfter(observation: Seen): readonly Step[] {
 const lastOf = (observation: Seen): Partial<Remembered> =>
   typeof observation === 'object' && 'observed' in observation ? { last: observation.observed } : {};
 
-/** An observation that the namespace has no room for counts as denied. */
+/** Turns an observation that exceeds the memory budget of its namespace into a denial. */
 function withinBudget({ memory }: Ports, key: string, seen: Seen): Seen {
   if (typeof seen !== 'object' || 'denied' in seen) return seen;
   const denied = memory.refusalToKeep(key, seen.observed);
   return denied === undefined ? seen : { cluster: seen.observed.cluster, denied };
 }
 
-/** The status says which permission is missing, or which limit is reached. The pass fails, so the next one comes later. */
+/** Writes to the status which permission is missing, or which limit is reached. Then throws, so that the queue backs off. */
 async function reportDenied(ports: Ports, key: string, { cluster, denied }: Denied): Promise<void> {
   const report = denied.code === 'TooLarge' ? tooManyObjects : forbidden;
   await write(ports, key, { cluster, ...report(cluster, ports.sources.now(), denied.message) });
   throw denied;
 }
 
-/** The cluster is deleted, or this replica does not work on it. */
+/** Drops the state, connections and metrics of a cluster that is deleted, or that this replica does not work on. */
 export function forget(ports: Ports, key: string): void {
   closeConnections(ports, ports.memory.forget(key));
   ports.onObservation(key, undefined);
@@ -209,14 +216,14 @@ export function forget(ports: Ports, key: string): void {
 }
 
 /**
- * To Pods that end or no longer exist. gRPC would reconnect for ever, and another Pod can get the same address. An open connection also delays
- * the end of etcd by 50 ms. If all members end together, that is enough for two of them to hand leadership to each other, and to wait 7 s.
+ *  Closes the connections to terminating or deleted Pods. gRPC would reconnect for ever, and another Pod can get the same address. An open connection also
+ * delays the end of etcd by 50 ms. If all members end together, that is enough for two of them to hand leadership to each other, and to wait 7 s.
  */
 function closeConnections({ sources }: Ports, addresses: readonly string[]): void {
   for (const address of addresses) sources.etcd.forget(address);
 }
 
-/** Resolves to the observation with the new resourceVersion, which the next write to the EtcdCluster needs. */
+/** Computes and writes the status. Resolves to the observation with the new resourceVersion, which the next write to the EtcdCluster needs. */
 async function reportCluster(
   ports: Ports,
   key: string,
@@ -255,6 +262,7 @@ async function write(ports: Ports, key: string, report: Report): Promise<EtcdClu
   return written;
 }
 
+/** Writes the status, and records whether the operator was allowed to. */
 async function writeAndNote(ports: Ports, key: string, { cluster, status }: Report): Promise<EtcdCluster> {
   try {
     const written = await writeAsCRDAllows(ports, cluster, status);
@@ -266,7 +274,10 @@ async function writeAndNote(ports: Ports, key: string, { cluster, status }: Repo
   }
 }
 
-/** An operator that is not allowed to read CRDs can run on those of 0.1.0. They lack `rollout.hop`, which only repeats `rollout.next`. */
+/**
+ * Writes the status, and retries without `rollout.hop` if that is invalid. An operator that is not allowed to read CRDs can run on those of 0.1.0. They
+ * lack `rollout.hop`, which only repeats `rollout.next`.
+ */
 async function writeAsCRDAllows(ports: Ports, cluster: EtcdCluster, status: EtcdClusterStatus): Promise<EtcdCluster> {
   try {
     return await writeStatus(ports.actors, etcdClusters, cluster, status);
@@ -277,14 +288,14 @@ async function writeAsCRDAllows(ports: Ports, cluster: EtcdCluster, status: Etcd
   }
 }
 
-/** Other errors end by themselves: then the status is only late. */
+/** Marks the cluster as inaccessible after a Forbidden error. Other errors are transient: then the status is only late. */
 function noteIfForbidden(ports: Ports, key: string, error: unknown): void {
   if (error instanceof KubeError && error.code === 'Forbidden') ports.onAccess(key, error.message);
 }
 
 /**
- * The next pass reports the failure with the plan that caused it. If the view was outdated, the status says so only when looking again did
- * not help. Refusals of etcd mostly end within seconds, so the operator soon tries again instead of backing off.
+ * Records a failure, which the next reconcile reports with the plan that caused it, and requeues or rethrows. A stale view shows in the status only if
+ * observing again did not help. Refusals of etcd mostly end within seconds, so the operator retries soon instead of backing off.
  */
 function failed(ports: Ports, key: string, decided: Plan, error: unknown): void {
   const next = disposition(error);
@@ -298,18 +309,25 @@ function failed(ports: Ports, key: string, decided: Plan, error: unknown): void 
   throw error;
 }
 
-/** The next plan leaves this password out, so other users get theirs. */
+/** Records a refused password and requeues. The next plan leaves this password out, so other users get theirs. */
 function goOnWithout(ports: Ports, key: string, error: PasswordRefused): void {
   ports.memory.refusedPassword(key, ports.sources.now(), error);
   ports.later(key, observeAgainMs);
 }
 
-/** If the view is still outdated after this time, the cause is another one: for example an object with this name but without our labels. */
+/**
+ * How long errors from a stale view stay out of the status. If the view is still outdated after this time, the cause is another one: for example an object
+ * with this name but without our labels.
+ */
 const outdatedMs = 2_000;
 const quickMs = 250;
+/** The requeue delay of a settled cluster, and the upper bound of that of a waiting one. */
 const settledMs = 5_000;
 
-/** The longer the same wait lasts, the rarer the observations. Changes in Kubernetes start a pass at once, through the watches. */
+/**
+ * The time until the next reconcile. The longer the same wait lasts, the rarer the observations. Changes in Kubernetes start a pass at once, through the
+ * watches.
+ */
 function nextPassMs({ observed }: Observation, decided: Plan): number {
   if (decided.kind === 'act') return 0;
   if (decided.kind !== 'wait') return settledMs;

@@ -6,7 +6,7 @@ export class WatchedSchedules {
   /** By cluster, also before it exists. */
   readonly #schedulesOf = new Map<string, Set<string>>();
 
-  /** Returns the clusters to look at: an edit of a schedule can name another cluster. */
+  /** Records a watch event. Returns the clusters to reconcile: an edit of a schedule can name another cluster. */
   note(cluster: string, schedule: string, isDeleted = false): readonly string[] {
     const before = this.#clusterOf.get(schedule) ?? cluster;
     const others = this.#schedulesOf.get(before);
@@ -19,6 +19,7 @@ export class WatchedSchedules {
     return [...new Set([before, cluster])];
   }
 
+  /** Whether any schedule names this cluster. */
   name(cluster: string): boolean {
     return this.#schedulesOf.has(cluster);
   }

@@ -1,4 +1,4 @@
-// All rules in their order, with what each one needs. plan.ts asks them.
+// All rules in their order, with what each one needs. plan.ts evaluates them.
 import type { Need, Rule } from './gates/rule.ts';
 import { bootstrap } from './rules/startup/bootstrap.ts';
 import { certificates } from './rules/startup/certificates.ts';
@@ -58,15 +58,17 @@ import { defragmentation } from './rules/upkeep/defragmentation.ts';
 import { faults } from './rules/upkeep/faults.ts';
 import { secrets } from './rules/upkeep/secrets.ts';
 
+/** A named group of rules with common preconditions. */
 interface Stage {
   readonly name: string;
-  /** For docs/rules.md. */
+  /** The description of the stage in docs/rules.md. */
   readonly does: string;
-  /** What all its rules need before they are asked. */
+  /** What all its rules need before they are evaluated. */
   readonly needs: readonly Need[];
   readonly rules: readonly Entry[];
 }
 
+/** A rule in a stage, with its own preconditions. */
 interface Entry {
   readonly rule: Rule;
   /** What the rule needs besides the needs of its stage. `nothing`: not even those, because the rule only reports. */
@@ -91,6 +93,7 @@ const toRestartMembers: readonly Need[] = [
   'own downgrade',
 ];
 
+/** All stages with their rules, in evaluation order. */
 export const stages: readonly Stage[] = [
   {
     name: 'objects',

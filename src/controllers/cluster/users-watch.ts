@@ -10,7 +10,7 @@ export class WatchedUsers {
   /** By cluster: how many EtcdUsers name it. */
   readonly #counts = new Map<string, number>();
 
-  /** Returns the clusters (`namespace/name`) to look at: an edit can name another one. */
+  /** Records a watch event. Returns the clusters (`namespace/name`) to reconcile: an edit can name another one. */
   note(user: EtcdUser, change: Change): readonly string[] {
     const { uid = '', generation, deletionTimestamp } = user.metadata ?? {};
     const { login, username, replacements } = user.status ?? {};
@@ -27,6 +27,7 @@ export class WatchedUsers {
     return [...new Set([(before ?? now).cluster, now.cluster])];
   }
 
+  /** Whether any EtcdUser names this cluster. */
   name(cluster: string): boolean {
     return this.#counts.has(cluster);
   }

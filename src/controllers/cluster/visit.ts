@@ -5,6 +5,7 @@ import type { Memory } from './memory.ts';
 import { observeCluster, type Sources } from './observe/observe.ts';
 import type { Observed } from './observed/observed.ts';
 
+/** Observes a cluster and changes nothing. Undefined if it does not exist. */
 export async function visit(sources: Sources, memory: Memory, key: string): Promise<Observed | undefined> {
   const [namespace = '', name = ''] = key.split('/');
   const etcd = withoutHashes(sources.etcd);
@@ -16,7 +17,7 @@ export async function visit(sources: Sources, memory: Memory, key: string): Prom
   return observation.observed;
 }
 
-/** While members compare their data, they answer no client. Only the replica that works on the cluster decides on that. */
+/** An etcd client that rejects HashKV. While members compare their data, they answer no client. Only the replica that works on the cluster decides on that. */
 const withoutHashes = (etcd: Etcd): Etcd =>
   new Proxy(etcd, {
     get: (_, call: keyof Etcd) =>

@@ -46,8 +46,9 @@ import { SharedNodes } from './shared-nodes.ts';
 import { fromSnapshots } from './restore/snapshot-lists.ts';
 import { withUsableWay } from './restore/way-to-snapshot.ts';
 
+/** Objects that the cluster depends on, and that do not have its labels. */
 export interface Around {
-  /** By name. Without those that the operator is not allowed to read. */
+  /** PersistentVolumes by name. Without those that the operator is not allowed to read. */
   readonly volumes: Readonly<Record<string, VolumeFound>>;
   /** By name. Without those that the operator is not allowed to read. */
   readonly nodes: Readonly<Record<string, NodeFacts>>;
@@ -63,11 +64,13 @@ export type FoundClaims = Readonly<Record<string, Claim | 'gone'>>;
 /** The same for Pods of members that have no PVC. */
 export type FoundPods = Readonly<Record<string, Pod | 'gone'>>;
 
+/** An image Pod, and the containers whose logs are needed. */
 export interface LogsToRead {
   readonly pod: Pod;
   readonly containers: readonly string[];
 }
 
+/** The names of the related objects that an observation needs. */
 export interface ToRead {
   readonly volumes: readonly string[];
   readonly nodes: readonly string[];
@@ -78,7 +81,10 @@ export interface ToRead {
   readonly schedulesOf?: Required<Name>;
 }
 
-/** These kinds are cluster-wide. An operator that is installed for some namespaces is not allowed to read them, and works without them. */
+/**
+ * Reads volumes, nodes, StorageClasses, the admission policy and schedules. All but the last are cluster-wide: an operator that is installed for some
+ * namespaces is not allowed to read them, and works without them.
+ */
 export async function observeAround(kube: Kube, toRead: ToRead, shared = new SharedNodes()): Promise<Around> {
   const [volumesFound, nodesFound, classesFound, protection, schedules] = await Promise.all([
     byName(toRead.volumes, (name) => optional(kube, volumes, { name })),
@@ -96,7 +102,10 @@ export async function observeAround(kube: Kube, toRead: ToRead, shared = new Sha
   };
 }
 
-/** Without the CRD of schedules, without the permission to list them, or with too many, the operator works as if there were none: repairs go on. */
+/**
+ * Lists the schedules of the cluster. Without the CRD of schedules, without the permission to list them, or with too many, the operator works as if there
+ * were none: repairs go on.
+ */
 async function observeSchedules(kube: Kube, { namespace, name }: Required<Name>): Promise<readonly ScheduleFacts[]> {
   const where = ({ metadata, spec }: EtcdSnapshotSchedule) => spec.clusterName === name && !metadata?.deletionTimestamp;
   const listing = kube.list(etcdSnapshotSchedules, { namespace, cached: true, where, maxBytes: clusterListBytes });
@@ -117,7 +126,10 @@ export async function observeVersionSnapshot(
   return found === undefined || found === 'gone' ? {} : { versionSnapshot: versionSnapshotOf(found, clusterName) };
 }
 
-/** Kubernetes deletes the EtcdCluster last, if Pods take their time. Until then, members go away, and it refuses each new object. */
+/**
+ * Reads whether the namespace is terminating, if there is a sign of that. Kubernetes deletes the EtcdCluster last, if Pods take their time. Until then,
+ * members go away, and it refuses each new object.
+ */
 export async function observeNamespace(
   kube: Kube,
   { metadata, status }: EtcdCluster,
@@ -130,7 +142,7 @@ export async function observeNamespace(
   return isInDoubt && (await isNamespaceEnding(kube, metadata?.namespace ?? '')) ? { isNamespaceEnding: true } : {};
 }
 
-/** Throws a KubeError if the operator is not allowed to read an object: otherwise it would take the object for lost. */
+/** Gets each object by its name. Throws a KubeError if the operator is not allowed to read an object: otherwise it would take the object for lost. */
 export function find<T extends KubeObject>(
   kube: Kube,
   kind: Kind<T>,
@@ -140,7 +152,7 @@ export function find<T extends KubeObject>(
   return byName(names, (name) => orGone(kube.get(kind, { namespace, name })));
 }
 
-/** A log that the operator cannot read is no error: only decisions that need the log have to wait. */
+/** Reads the logs of image Pods. A log that the operator cannot read is no error: only decisions that need the log have to wait. */
 export async function readLogs(kube: Kube, all: readonly LogsToRead[]): Promise<Logs> {
   const logs = all.map(async ({ pod, containers }) => {
     const { uid = '', namespace = '', name = '' } = pod.metadata ?? {};
@@ -168,6 +180,7 @@ async function observeProtection(kube: Kube): Promise<NonNullable<Observed['prot
   return protectionOf(policies?.items, bindings?.items);
 }
 
+/** The object, `gone` if it does not exist, or undefined if the read is forbidden. */
 const optional = <T extends KubeObject>(kube: Kube, kind: Kind<T>, at: Name): Promise<T | 'gone' | undefined> =>
   ifAllowed(orGone(kube.get(kind, at)));
 
@@ -183,6 +196,7 @@ async function ifAllowed<T>(answer: Promise<T>): Promise<T | undefined> {
 
 const orGone = async <T>(answer: Promise<T>): Promise<T | 'gone'> => (await orAbsent(answer)) ?? 'gone';
 
+/** Reads all names in parallel, and leaves out those whose result is undefined. */
 async function byName<T>(
   names: readonly string[],
   read: (name: string) => Promise<T | undefined>,
@@ -194,7 +208,10 @@ async function byName<T>(
 const mapped = <T, U>(all: Readonly<Record<string, T>>, map: (value: T) => U): Record<string, U> =>
   Object.fromEntries(Object.entries(all).map(([name, value]) => [name, map(value)]));
 
-/** Undefined: the operator is not allowed to read them. A binding that only warns or audits refuses nothing. */
+/**
+ * Whether an admission policy enforces deletion protection. An undefined list: the operator is not allowed to read it. A binding that only warns or audits
+ * refuses nothing.
+ */
 export function protectionOf(
   policies: readonly AdmissionPolicy[] | undefined,
   bindings: readonly AdmissionPolicyBinding[] | undefined,
@@ -210,7 +227,7 @@ export function protectionOf(
 
 // Reads what a new cluster is restored from. The operator does not watch snapshots for this, so observations read again.
 
-/** Undefined if no data is to be restored. */
+/** Reads the agent program and the snapshot that a restore needs. Undefined if no data is to be restored. */
 export async function observeRestore(
   kube: Kube,
   agents: AgentSource,
@@ -228,6 +245,7 @@ export async function observeRestore(
   return withoutUndefined<RestoreSource>({ program, ...source, ...best });
 }
 
+/** Finds the snapshot to restore when no member has data. */
 function findLastResort(
   kube: Kube,
   cluster: EtcdCluster & { readonly status: EtcdClusterStatus },
@@ -253,16 +271,17 @@ function bestOf(snapshots: readonly EtcdSnapshot[], status: EtcdClusterStatus, h
   return { lastResort: best, ...(isOldOne ? { isLastResortOld: true } : {}) };
 }
 
-/** With storage in memory, the status does not say whose data is left. */
+/** Whether no member has data left. With storage in memory, the status does not say whose data is left. */
 const isAllLost = ({ quorumLoss, plan }: NonNullable<EtcdCluster['status']>): boolean =>
   quorumLoss === undefined ? plan?.reason === 'QuorumLost' : quorumLoss.survivors.length + quorumLoss.away.length === 0;
 
-/** The data then comes from an old member, and only the agent is needed. Or no data is left. */
+/** Whether quorum is lost, or being recovered. The data then comes from an old member, and only the agent is needed. Or no data is left. */
 const isWithoutQuorum = (status: EtcdCluster['status']): boolean =>
   status?.quorumLoss !== undefined ||
   status?.plan?.reason === 'QuorumLost' ||
   (status?.clusterID === undefined && status?.bootstrap?.survivors !== undefined);
 
+/** The in-place restore in progress, else `spec.bootstrap.restore` of a cluster that has not started. */
 function restoreIn(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Restore | undefined {
   const ofNewCluster = hasPossiblyStarted(status) ? undefined : spec.bootstrap?.restore;
   return status?.restore?.bootstrap.restore ?? ofNewCluster;
@@ -271,6 +290,7 @@ function restoreIn(spec: EtcdCluster['spec'], status: EtcdCluster['status']): Re
 const hasPossiblyStarted = (status: EtcdCluster['status']): boolean =>
   status?.clusterID !== undefined || status?.bootstrap?.startTime !== undefined;
 
+/** Resolves a restore to the location of its snapshot: given directly, by an EtcdSnapshot, or by a schedule. */
 async function findSource(kube: Kube, cluster: EtcdCluster, restore: Restore, now: number): Promise<RestoreSource> {
   const { location, snapshotName: name, scheduleName = '' } = restore;
   const namespace = cluster.metadata?.namespace ?? '';

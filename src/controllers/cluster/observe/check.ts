@@ -12,6 +12,7 @@ import { leaderOf } from '../assess/members.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Sources } from './observe.ts';
 
+/** Counts the keys that a finished CheckPerformance has left, and reads whether its agent can still write. */
 export async function observeCheck(
   { kube, etcd }: Sources,
   asked: readonly Asked[],
@@ -32,7 +33,7 @@ export async function observeCheck(
   }
 }
 
-/** Longer than the longest test. A Pod on a dead node never ends. */
+/** After this time a terminating agent Pod counts as stopped. Longer than the longest test. A Pod on a dead node never ends. */
 const longestMs = 15 * 60_000;
 
 const canWrite = (pod: Pod, now: number): boolean =>

@@ -7,7 +7,7 @@ import type { Compaction, Comparison } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 import { needsComparison } from './what-to-read.ts';
 
-/** `last`: the comparison of the last observation. */
+/** Compares the HashKV of the healthy voters, if there is a reason and it is due. `last`: the comparison of the last observation. */
 export async function compareData(
   etcd: Etcd,
   asked: readonly Asked[],
@@ -30,7 +30,10 @@ export async function compareData(
   return { since: last !== undefined && before === now ? last.since : o.now, at: o.now, reasons, hashes: found };
 }
 
-/** `001`: only the last voter has other data. Empty: the answers are not comparable. Undefined: not all of these voters were asked. */
+/**
+ * Encodes which voters have equal hashes. `001`: only the last voter has other data. Empty: the answers are not comparable. Undefined: not all of these
+ * voters were asked.
+ */
 function patternOf(containers: readonly string[], hashes: Hashes): string | undefined {
   const all = containers.map((container) => hashes[container]);
   if (all.includes(undefined)) return undefined;
@@ -41,7 +44,7 @@ const isDifference = (pattern: string | undefined): boolean => /[1-9]/.test(patt
 
 type Hashes = Readonly<Record<string, string>>;
 
-/** By name. Empty where a member does not answer, or where the answers are not comparable: a later observation tries again. */
+/** The hash of each voter, by name. Empty where a member does not answer, or where the answers are not comparable: a later observation tries again. */
 async function hashesOf(etcd: Etcd, asked: readonly Asked[]): Promise<Hashes> {
   try {
     const voters = await Promise.all(
@@ -66,7 +69,10 @@ interface Voter {
   readonly status: Status;
 }
 
-/** The leader comes last: while it reads its data, the clients of all members wait. */
+/**
+ * Calls HashKV at this revision. Undefined if the hashes cover different revisions. The leader comes last: while it reads its data, the clients of all
+ * members wait.
+ */
 async function hashesAt(etcd: Etcd, voters: readonly Voter[], revision: bigint): Promise<Hashes | undefined> {
   // A member that is too slow must not keep clients away from the majority.
   const ask = ({ name, at }: Voter) =>
@@ -84,10 +90,10 @@ const leads = ({ status }: Voter): boolean => status.leader === status.header.me
 
 // Finds different data without an alarm, and without cost for clients: each voter keeps a hash of its data at each compaction.
 
-/** The page with the compacted revision is long, and compactions are some minutes apart. */
+/** How often the last compaction is looked up. The metrics page with the compacted revision is long, and compactions are some minutes apart. */
 export const compactionEveryMs = 60_000;
 
-/** `last`: from the last observation. */
+/** After a new compaction, compares the hashes that the voters have kept. `last`: from the last observation. */
 export async function compareCompaction(
   etcd: Etcd,
   asked: readonly Asked[],
@@ -110,8 +116,8 @@ async function lastCompacted(etcd: Etcd, at: Asked): Promise<number | undefined>
 }
 
 /**
- * Only for the compaction before the last one. A member that has started since then has no hash of it, and says so at once. For the last one,
- * such a member would read all its data.
+ * Compares the hashes that the voters have kept. Only for the compaction before the last one. A member that has started since then has no hash of it, and
+ * says so at once. For the last one, such a member would read all its data.
  */
 async function compared(
   etcd: Etcd,

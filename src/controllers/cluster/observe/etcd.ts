@@ -23,6 +23,7 @@ import type { Observed } from '../observed/observed.ts';
 import { secretKeptMs } from './auth/login.ts';
 import type { Remembered, Sources } from './observe.ts';
 
+/** The answers of the members, and the membership list. */
 export interface EtcdReads {
   /** By member name. Only members whose container runs are asked. */
   readonly answers: Readonly<Record<string, Answer>>;
@@ -65,7 +66,10 @@ async function whySilent(etcd: Etcd, asked: Asked): Promise<Cause> {
   return silence === 'NoLeader' ? { leaderless: true } : { defragmenting: true };
 }
 
-/** For first members that run for long and stay silent. Such a member never answers, but its metrics say whether it has any data. */
+/**
+ * Adds `hasEmptyLog` to the answers. For first members that run for long and stay silent. Such a member never answers, but its metrics say whether it has
+ * any data.
+ */
 export async function withEmptyLogs(etcd: Etcd, asked: readonly Asked[], reads: EtcdReads): Promise<EtcdReads> {
   const answers = await Promise.all(
     asked.map(async (a) => {
@@ -103,7 +107,7 @@ interface Reply {
   readonly list?: MemberList;
 }
 
-/** Without a user, the operator sees who leads only at the leader. */
+/** Fills in the leader where an answer lacks it. Without a user, the operator sees who leads only at the leader. */
 function withLeader(replies: readonly Reply[]): readonly Reply[] {
   const leading = replies.find(({ list }) => list?.leads === true)?.answer;
   const leader = leading?.reachable === true ? leading.memberID : undefined;
@@ -134,12 +138,13 @@ async function askLearner(etcd: Etcd, asked: Asked): Promise<Reply> {
   return later.isWaiting ? { ...reply, answer: { ...reply.answer, announcing: true } } : askAsUser(etcd, asked);
 }
 
+/** The answer for a learner that receives the data of the leader. */
 const copying: Answer = { reachable: false, why: 'it copies the data of the leader', copying: true };
 
-/** A learner usually hears its own announcement right after it has the data. */
+/** The timeout of a call to a learner that does not serve clients yet. A learner usually hears its own announcement right after it has the data. */
 const hearingMs = 100;
 
-/** Somebody has turned authentication on, and the member has no https. */
+/** Queries a member without credentials, for when somebody has turned authentication on and the member has no https. Returns `refused` if that fails. */
 async function askWithoutUser(etcd: Etcd, asked: Asked, refused: Reply): Promise<Reply> {
   const { name } = asked;
   try {
@@ -151,6 +156,7 @@ async function askWithoutUser(etcd: Etcd, asked: Asked, refused: Reply): Promise
   }
 }
 
+/** Calls Status and, on a voter, reads the membership list. */
 async function askAsUser(etcd: Etcd, asked: Asked, milliseconds?: number): Promise<Reply> {
   const { name } = asked;
   const at = endpointOf(asked);
@@ -167,7 +173,10 @@ async function askAsUser(etcd: Etcd, asked: Asked, milliseconds?: number): Promi
   }
 }
 
-/** A member can have a quorum that the operator does not see. Then it answers within milliseconds. */
+/**
+ * The timeout of the linearizable read while too few members run. A member can have a quorum that the operator does not see. Then it answers within
+ * milliseconds.
+ */
 const withoutQuorumMs = 500;
 
 /** This read is linearizable, so an answer proves that the member is connected to a quorum. */
@@ -194,7 +203,7 @@ export interface MemberList {
   readonly members: readonly ListedMember[];
 }
 
-/** `why`: for the case that no voter has sent a list. */
+/** The list that most voters have; the leader breaks a tie. `why`: for the case that no voter has sent a list. */
 export function agreedOn(lists: readonly MemberList[], why: string): Membership {
   const [most] = [...lists].sort((a, b) => support(lists, b) - support(lists, a) || Number(b.leads) - Number(a.leads));
   if (most === undefined) return { known: false, why };
@@ -210,7 +219,10 @@ export function agreedOn(lists: readonly MemberList[], why: string): Membership 
 const support = (lists: readonly MemberList[], list: MemberList): number =>
   lists.filter((other) => isSame(other, list)).length;
 
-/** Without names and client URLs: members publish them later, and not all voters learn them at the same time. */
+/**
+ * The IDs and roles in a list, as a string to compare. Without names and client URLs: members publish them later, and not all voters learn them at the
+ * same time.
+ */
 const fingerprint = ({ members }: MemberList): string =>
   members
     .map(({ id, isLearner }) => (isLearner ? `${id} learner` : id))
@@ -231,7 +243,10 @@ function memberInWords({ id, name, isLearner }: ListedMember): string {
 
 type SoFar = Pick<Observed, 'cluster' | 'members' | 'authNotes'>;
 
-/** Undefined if etcd does not answer. etcd writes each question to its log, so the operator asks rarely while nothing changes. */
+/**
+ * Reads the users and roles, and the versions of their Secrets. Undefined if etcd does not answer. etcd logs each request, so the result is cached while
+ * nothing changes.
+ */
 export async function observeAuth(
   sources: Sources,
   asked: readonly Asked[],

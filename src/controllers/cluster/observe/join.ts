@@ -28,10 +28,11 @@ import { restorePodFacts, type RestorePodFacts } from '../observed/restore/resto
 import type { EtcdReads } from './etcd.ts';
 import type { KubeReads, Labelled } from './kube.ts';
 
+/** Returns a predicate: whether an object has the UID of this cluster in its label. */
 export const isOf = (cluster: ClusterName) => (object: KubeObject) =>
   object.metadata?.labels?.[labels.clusterUID] === cluster.uid;
 
-/** Empty if the object belongs to no member: a copy of a member's object has the same labels, but another name. */
+/** The name of the member that an object belongs to. Empty if none: a clone of a member's object has the same labels, but another name. */
 export function memberOf({ metadata }: KubeObject): string {
   const name = metadata?.labels?.[labels.member] ?? '';
   return metadata?.name === name || metadata?.name === ticketName(name) ? name : '';
@@ -91,7 +92,7 @@ function joinMember(cluster: ClusterName, parts: Parts, reads: KubeReads, etcd: 
   });
 }
 
-/** etcd reports its quota from 3.6.6 on. The argument in the Pod has it too. */
+/** Adds the quota from the arguments of the Pod if the answer has none. etcd reports it only from 3.6.6 on. */
 function withQuota(answer: Answer | undefined, pod: Pod | undefined): Answer | undefined {
   if (answer?.reachable !== true || answer.quota !== undefined) return answer;
   const args = pod?.spec?.containers.flatMap((container) => container.args ?? []) ?? [];
@@ -99,10 +100,11 @@ function withQuota(answer: Answer | undefined, pod: Pod | undefined): Answer | u
   return quota === undefined ? answer : { ...answer, quota: Number(quota) };
 }
 
+/** Sets `unlabelled` if a member label is missing or wrong. */
 const labelFacts = (cluster: ClusterName, name: string, object: KubeObject): { unlabelled?: true } =>
   hasLabels(object, memberLabels(cluster, name)) ? {} : { unlabelled: true };
 
-/** A PVC that is being adopted still has the UID of the old cluster. */
+/** The same for a PVC, unless it is being adopted: then it still has the UID of the old cluster. */
 const claimLabelFacts = (cluster: ClusterName, name: string, claim: Claim): { unlabelled?: true } =>
   [undefined, cluster.uid].includes(claim.metadata?.labels?.[labels.clusterUID])
     ? labelFacts(cluster, name, claim)
@@ -114,7 +116,7 @@ function volumeLeftOf({ cluster, volumes }: KubeReads, { name, claim }: Parts): 
   return claim?.spec?.volumeName === noted || volumes[noted ?? ''] === 'gone' ? undefined : noted;
 }
 
-/** The operator can write the ticket at once: the image is on the node. */
+/** Reports `awaitsTicket` before the kubelet does, if the image is on the node. The operator can then write the ticket at once. */
 function heldFacts({ pod, ticket }: Parts, { nodes }: KubeReads): Partial<Pick<PodFacts, 'container'>> {
   const image = pod && imageToStart(pod);
   const isThere = image !== undefined && nodes[pod?.spec?.nodeName ?? '']?.images?.includes(image) === true;
@@ -123,7 +125,7 @@ function heldFacts({ pod, ticket }: Parts, { nodes }: KubeReads): Partial<Pick<P
 
 const isGone = (found: Claim | Pod | 'gone' | undefined): true | undefined => (found === 'gone' ? true : undefined);
 
-/** The operator finds a Pod without labels only after it has asked the members. */
+/** Why a member was not queried. The operator finds a Pod without labels only after it has asked the members. */
 const whyNotAsked = (parts: Parts, reads: KubeReads): string =>
   isFound(parts, reads) ? 'its Pod has lost its labels' : 'its container does not run';
 
@@ -158,7 +160,10 @@ export function joinSuccessor(cluster: ClusterName, reads: KubeReads): Member | 
   });
 }
 
-/** By its name, which is unique. Labels are not: a copy has the same, and a PVC that is being adopted still has the UID of the old cluster. */
+/**
+ * Finds the PVC of a member by its name, which is unique. Labels are not: a clone has the same, and a PVC that is being adopted still has the UID of the
+ * old cluster.
+ */
 export const claimOf = (reads: Labelled, name: string): Claim | undefined =>
   reads.claims.find(({ metadata }) => metadata?.name === name);
 
@@ -176,13 +181,18 @@ function foundPod(cluster: ClusterName, { foundPods }: KubeReads, name: string):
 
 const listOf = (membership: Membership): readonly ListedMember[] => (membership.known ? membership.members : []);
 
-/** By its URL, otherwise by its ID. With a wrong cluster domain in the settings no URL matches, and clients would lose all members. */
+/**
+ * Finds a member in the membership list by its peer URL, otherwise by its ID. With a wrong cluster domain in the settings no URL matches, and clients
+ * would lose all members.
+ */
 const listedAs = (cluster: ClusterName, membership: Membership, name: string, id: string | undefined) =>
   listOf(membership).find((m) => ourName(cluster, m) === name) ?? listOf(membership).find((m) => m.id === id);
 
+/** The entries of the membership list that belong to none of our members. */
 export const foreignMembers = (members: readonly Member[], membership: Membership): readonly ListedMember[] =>
   listOf(membership).filter(({ id }) => !members.some((m) => m.listed?.id === id));
 
+/** The member name in the peer URLs of an entry. Undefined if no URL has our form. */
 export const ourName = (cluster: ClusterName, m: ListedMember): string | undefined =>
   m.peerURLs.map((url) => memberOfPeerURL(cluster, url)).find((name) => name !== undefined);
 
@@ -198,13 +208,14 @@ export function takenNames(
   return needed.filter((object) => isForeign(cluster, object)).map(taken);
 }
 
-/** Of the Services that belong to no member. */
+/** The names of the Services that belong to no member. */
 export const serviceNames = ({ name }: ClusterName, { cluster: { spec, status } }: Labelled): readonly string[] => [
   clientService(name),
   peersService(name),
   ...(spec.standby === undefined || status?.standby?.phase === 'TakenOver' ? [] : [feederName(name)]),
 ];
 
+/** Whether the object is neither owned by this cluster, nor an orphan of an earlier one with its name. */
 export const isForeign = (cluster: ClusterName, object: KubeObject): boolean =>
   !isOwned(cluster, object) && !isLeftByOldCluster(cluster, object);
 

@@ -41,6 +41,7 @@ export interface Labelled {
   readonly tasks: readonly Task[];
 }
 
+/** All that an observation has read from Kubernetes. */
 export interface KubeReads extends Labelled, Around {
   readonly found: FoundClaims;
   /** The operator does not watch Pods without labels, so it reads those that exist at every observation. */
@@ -54,7 +55,10 @@ export interface Denied {
   readonly denied: KubeError;
 }
 
-/** Undefined if the EtcdCluster does not exist. Throws a KubeError if the API server does not answer. `cached`: lists can come from its cache. */
+/**
+ * Reads the EtcdCluster and its labelled objects. Undefined if the EtcdCluster does not exist. Throws a KubeError if the API server does not answer.
+ * `cached`: lists can come from its cache.
+ */
 export async function observeLabelled(
   kube: Kube,
   at: Required<Name>,
@@ -98,7 +102,7 @@ const isRestorePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.r
 
 const withAllDefaults = (cluster: EtcdCluster): EtcdCluster => ({ ...cluster, spec: withDefaults(cluster.spec) });
 
-/** The status reports a missing permission, or a limit. Any other error ends the pass. */
+/** Turns a missing permission or an exceeded limit into a result that the status reports. Rethrows any other error, which ends the reconcile. */
 export function deniedOr(cluster: EtcdCluster, error: unknown): Denied {
   if (isTooLarge(error) || (error instanceof KubeError && error.code === 'Forbidden'))
     return { cluster, denied: error };

@@ -24,7 +24,10 @@ export async function observeNetworkPolicy(
   return { networkPolicy: withoutUndefined<PolicyFacts>({ ...found, at: o.now, refusedAt }) };
 }
 
-/** A watch reports changes of our own policy, if the operator is allowed to watch. Nothing reports a new permission, or a foreign policy. */
+/**
+ * Whether the last read can be reused. A watch reports changes of our own policy, if the operator is allowed to watch. Nothing reports a new permission,
+ * or a foreign policy.
+ */
 const isRecent = ({ at, live }: PolicyFacts, now: number): boolean =>
   Math.abs(now - at) < (live === undefined ? 30_000 : 300_000);
 
@@ -41,11 +44,17 @@ async function readPolicy(sources: Sources, o: Observed, known: PolicyFacts | un
   });
 }
 
-/** Throws if the operator cannot read its own Pod: a policy that is built on a guess could lock the operator out. */
+/**
+ * Derives the selector of the operator's Pods. Throws if the operator cannot read its own Pod: a policy that is built on a guess could lock the operator
+ * out.
+ */
 const readOperator = async ({ kube, agents: { ownPod } }: Sources): Promise<PolicyFacts['operator']> =>
   ownPod && operatorPodsLike(await kube.get(pods, ownPod));
 
-/** A new cluster has nothing to repair. So an outage of the API server ends its pass as usual, and does not stall the cluster. */
+/**
+ * Turns a failed read into `unreadable`. A new cluster has nothing to repair, so there an outage of the API server ends the reconcile as usual, and does
+ * not stall the cluster.
+ */
 function unreadable(o: Observed, error: unknown): Found {
   if (!(error instanceof KubeError)) throw error;
   if (isBeforeFirstPod(o) && error.code !== 'Forbidden' && error.code !== 'NotFound') throw error;

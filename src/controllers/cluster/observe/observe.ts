@@ -49,6 +49,7 @@ import {
   servicesToFind,
 } from './what-to-read.ts';
 
+/** The clients and settings that an observation reads from. */
 export interface Sources extends UserScopes {
   readonly kube: Kube;
   readonly etcd: Etcd;
@@ -59,7 +60,7 @@ export interface Sources extends UserScopes {
   readonly operations?: OpenOperations;
   /** Default: each read of a cluster reads its nodes. */
   readonly nodes?: SharedNodes;
-  /** For a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
+  /** Asks for a creation slot for a new cluster (`namespace/name`). False: it has to wait. Default: no cluster waits. */
   readonly takeTurn?: (key: string) => boolean;
   /** Milliseconds since the epoch. */
   readonly now: () => number;
@@ -67,6 +68,7 @@ export interface Sources extends UserScopes {
   readonly random?: (bytes: number) => Uint8Array;
 }
 
+/** What an observation gets from earlier reconciles and from the watches. */
 export interface Remembered {
   /** The last reads of Kubernetes, if nothing has changed since. Otherwise the operator reads everything again. */
   readonly reads?: KubeReads;
@@ -80,10 +82,11 @@ export interface Remembered {
   readonly scheduled?: boolean;
   /** A watch has seen an EtcdUser that names the cluster. */
   readonly hasEtcdUsers?: boolean;
-  /** Fires when a member begins to end. Without a quorum, the calls of this observation would wait for 3 s. */
+  /** Fires when a member begins to terminate. Without a quorum, the calls of this observation would wait for 3 s. */
   readonly outdated: AbortSignal;
 }
 
+/** The result of observing a cluster, with the raw reads that it was made from. */
 export interface Observation {
   readonly observed: Observed;
   readonly reads: KubeReads;
@@ -91,7 +94,7 @@ export interface Observation {
   readonly asked: readonly Asked[];
 }
 
-/** Undefined if the EtcdCluster does not exist. `outdated`: the observation was given up, because a member has begun to end. */
+/** Reads everything about one cluster. Undefined if the EtcdCluster does not exist. `outdated`: aborted, because a member has begun to terminate. */
 export async function observeCluster(
   sources: Sources,
   at: Required<Name>,
@@ -190,7 +193,7 @@ const readAround = (
   { scheduled, consistent }: Remembered,
 ) => observeAround(kube, aroundToRead(cluster, labelled, scheduled), consistent === true ? undefined : nodes);
 
-/** A difference between the hashes of a compaction is a reason to compare all data. */
+/** Adds the comparisons of hashes. A difference between the hashes of a compaction is a reason to compare all data. */
 async function withComparisons(
   etcd: Etcd,
   asked: readonly Asked[],
@@ -236,6 +239,7 @@ function observedOf(
   };
 }
 
+/** What the operator's ConfigMaps say about certificates, history and authentication. */
 function notesOfOperator(
   cluster: ClusterName,
   { tickets }: Labelled,
@@ -254,6 +258,7 @@ function restartOf({ tasks }: Labelled): Pick<Observed, 'restart'> {
   return restart === undefined ? {} : { restart };
 }
 
+/** The open operations other than Restart and Restore. */
 function otherTasks({ tasks }: Labelled): Pick<Observed, 'tasks'> {
   const others = tasks.filter(({ spec }) => spec.type !== 'Restart' && spec.type !== 'Restore');
   return others.length === 0 ? {} : { tasks: others };
@@ -263,6 +268,7 @@ function otherTasks({ tasks }: Labelled): Pick<Observed, 'tasks'> {
 const asBefore = (m: Member, last: Observed | undefined): Member =>
   withFailedRestore(withFormerAddress(withDetails(m, last), last), last);
 
+/** Carries over the last failure of a restore Pod. */
 function withFailedRestore(m: Member, last: Observed | undefined): Member {
   const { restorePod, failedRestore } =
     [...(last?.members ?? []), last?.successor].find((each) => each?.name === m.name) ?? {};
@@ -270,12 +276,14 @@ function withFailedRestore(m: Member, last: Observed | undefined): Member {
   return failed === undefined ? m : { ...m, failedRestore: { podHash: failed.podHash, message: failed.message } };
 }
 
+/** Carries over the cluster IP of a deleted Service. */
 function withFormerAddress(m: Member, last: Observed | undefined): Member {
   const before = last?.members.find(({ name }) => name === m.name);
   const formerClusterIP = before?.service?.clusterIP ?? before?.formerClusterIP;
   return m.service !== undefined || formerClusterIP === undefined ? m : { ...m, formerClusterIP };
 }
 
+/** Carries over the details of a Pending container, and the versions that the image Pod has printed. */
 function withDetails(m: Member, last: Observed | undefined): Member {
   const before = last?.members.find(({ pod }) => pod?.uid === m.pod?.uid);
   if (m.pod === undefined || before?.pod === undefined) return m;

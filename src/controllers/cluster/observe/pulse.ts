@@ -1,5 +1,5 @@
-// The pulse of a resting cluster: one call to each member, and whether the answers are those of the last observation.
-// One member after another tells its status: leader, alarms and sizes. The others answer a linearizable read of the membership list.
+// The health probe of an idle cluster: one call to each member, and whether the answers match the last observation.
+// In rotation, one member reports its status: leader, alarms and sizes. The others answer a linearizable read of the membership list.
 import { endpointOf, type Asked } from '../../../etcd/endpoint.ts';
 import type { Etcd, Member, Status } from '../../../etcd/etcd.ts';
 import { same } from '../../../values/same.ts';
@@ -8,18 +8,19 @@ import { isRoughly } from '../assess/space.ts';
 import { answerOfStatus, listedMember } from '../observed/answer.ts';
 import type { Observed } from '../observed/observed.ts';
 
+/** The input of one health probe. */
 export interface Pulse {
   /** The last observation, and the members that it has asked. */
   readonly observed: Observed;
   readonly asked: readonly Asked[];
-  /** Counts the pulses of the cluster. */
+  /** Counts the probes of the cluster, and so selects the member that reports its status. */
   readonly turn: number;
 }
 
-/** Short, because an observation follows, which gives the member the usual time. */
+/** Short, because a full observation follows a failure, and gives the member the normal timeout. */
 const deadlineMs = 1_000;
 
-/** Resolves at the first answer that differs or fails. */
+/** Probes the members: true if all answers match the last observation. Resolves to false at the first answer that differs or fails. */
 export function isAsObserved(etcd: Etcd, { observed: o, asked, turn }: Pulse): Promise<boolean> {
   const calls = asked.flatMap((a, index) => {
     const at = endpointOf(a);
@@ -45,7 +46,7 @@ function isSameStatus({ members }: Observed, { name }: Asked, found: Status): bo
   return hasSameSize && same(withoutNumbers(before), withoutNumbers(now));
 }
 
-/** Each write of a client changes them. */
+/** Zeroes the raft indexes and sizes, which each write of a client changes. */
 const withoutNumbers = (answer: Reachable): Reachable => ({
   ...answer,
   raftIndex: 0,

@@ -1,5 +1,5 @@
-// Many clusters run on one node. So for a moment they share the answer about it, unless the watch reports a change.
-// Danger avoided: the change of a node begins a pass, and that pass sees the node as it was before.
+// A short-lived cache of Nodes, because many clusters run on one node. A watch event invalidates an entry.
+// Danger avoided: the change of a node triggers a reconcile, and that reconcile sees the node as it was before.
 import type { Node } from '../../../kube/objects.ts';
 
 /** Short, because the operator also works without the permission to watch nodes. */
@@ -8,6 +8,7 @@ const sharedMs = 2_000;
 export class SharedNodes {
   readonly #answers = new Map<string, { readonly node: Node; readonly askedAt: number }>();
   readonly #now: () => number;
+  /** Counts invalidations, so that a read that overlaps one is not cached. */
   #changes = 0;
 
   constructor(now = () => performance.now()) {
@@ -19,7 +20,7 @@ export class SharedNodes {
     this.#answers.delete(name);
   }
 
-  /** Each cluster finds out by itself that a node is gone, or cannot be read. */
+  /** The cached Node, else the result of `read`. That a node is gone or cannot be read is not cached: each cluster finds that out by itself. */
   async of(name: string, read: () => Promise<Node | 'gone' | undefined>): Promise<Node | 'gone' | undefined> {
     const [changes, askedAt] = [this.#changes, this.#now()];
     for (const [each, answer] of this.#answers) if (askedAt - answer.askedAt >= sharedMs) this.#answers.delete(each);

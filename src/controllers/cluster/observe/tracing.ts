@@ -8,6 +8,7 @@ import type { Labelled } from './kube.ts';
 import { secretKeptMs } from './auth/login.ts';
 import type { Remembered, Sources } from './observe.ts';
 
+/** Reads whether the Secret with the CA of the tracing collector has a certificate. Cached for `secretCacheTtlMs`. */
 export async function observeCollectorCA(
   { kube, now }: Sources,
   { cluster }: Labelled,

@@ -1,8 +1,8 @@
-// Whether a new cluster has to wait for its turn.
+// Whether a new cluster has to wait for a creation slot.
 import type { Observed } from '../observed/observed.ts';
 import type { Labelled } from './kube.ts';
 
-/** Only a cluster that never had an object waits. One that finds PVCs of an earlier cluster brings data back. */
+/** Asks for a creation slot. Only a cluster that never had an object waits. One that finds PVCs of an earlier cluster brings data back. */
 export function observeTurn(
   takeTurn: ((key: string) => boolean) | undefined,
   { cluster: { metadata = {}, status }, services, claims, pods }: Labelled,

@@ -31,7 +31,7 @@ import { phaseIn } from './standby/standby.ts';
 
 /** Members whose container runs, and does not shut down. `now`: milliseconds since the epoch. */
 export function membersToAsk(cluster: ClusterName, reads: Labelled, now: number): readonly Asked[] {
-  // A member of a copy answers no linearizable read, and a switch cannot wait for a deadline. The feeder says how the members are.
+  // A member of a standby answers no linearizable read, and a switch cannot wait for a deadline. The feeder says how the members are.
   if (![undefined, 'TakenOver'].includes(phaseIn(cluster, reads))) return [];
   const isUrgent = isPodMissing(cluster, reads);
   const seenQuorum = quorumFacts(cluster, reads);
@@ -57,15 +57,15 @@ export function membersToAsk(cluster: ClusterName, reads: Labelled, now: number)
   });
 }
 
-/** By the Pod: during a rollout, the spec has another list than some members. */
+/** The allowed host in the arguments of the Pod. Not from the spec: during a rollout, it has another list than some members. */
 function allowedHostOf({ spec }: Pod): Pick<Asked, 'allowedHost'> {
   const { args = [] } = spec?.containers.find(({ name }) => name === containerName) ?? {};
   return withoutUndefined({ allowedHost: allowedHostIn(args) });
 }
 
 /**
- * A member that starts answers only when there is a leader. For that, it possibly needs a member whose Pod is missing. So the operator does not
- * wait for the answer, and creates the Pod.
+ * Whether a member has a PVC and no Pod. A member that starts answers only when there is a leader. For that, it possibly needs a member whose Pod is
+ * missing. So the operator does not wait for the answer, and creates the Pod.
  */
 function isPodMissing(cluster: ClusterName, reads: Labelled): boolean {
   const withPod = new Set(reads.pods.filter(isOf(cluster)).map(memberOf));
@@ -74,6 +74,7 @@ function isPodMissing(cluster: ClusterName, reads: Labelled): boolean {
   return reads.cluster.status?.members?.some(({ name }) => missing.has(name)) === true;
 }
 
+/** Sets `lacksQuorum` if fewer Pods run, and are not terminating, than a quorum needs. */
 function quorumFacts(cluster: ClusterName, reads: Labelled): Pick<Asked, 'lacksQuorum'> {
   const running = reads.pods.filter((pod) => isOf(cluster)(pod) && stateOf(pod, 'etcd').running !== undefined);
   const staying = running.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
@@ -81,6 +82,7 @@ function quorumFacts(cluster: ClusterName, reads: Labelled): Pick<Asked, 'lacksQ
   return staying.length < needed ? { lacksQuorum: true } : {};
 }
 
+/** The short timeout for a starting member while the Pod of another one is missing. */
 const glanceMs = 100;
 
 function isStarting(pod: Pod, now: number): boolean {
@@ -88,20 +90,20 @@ function isStarting(pod: Pod, now: number): boolean {
   return startedAt !== undefined && now - milliseconds(startedAt) < startMs;
 }
 
-/** A member that is silent for longer is possibly down. For that decision, it has the usual time. */
+/** How long a container counts as starting. A member that is silent for longer is possibly down, and for that decision it gets the normal timeout. */
 const startMs = 10_000;
 
 const roleOf = ({ role }: PodFacts): Pick<Asked, 'isLearner'> => (role === 'learner' ? { isLearner: true } : {});
 
 /**
- * A leader that shuts down first answers its open requests, and then gives up leadership. With a read of the operator it would wait until its
- * followers have ended too, and then 7 s more for one of them. When the network of the Pod is removed, each observation would wait 3 s for an answer.
- * So the operator asks again only when the Pod should have ended.
+ * Whether a Pod is terminating, and is therefore not queried. A leader that shuts down first answers its open requests, and then gives up leadership. With
+ * a read of the operator it would wait until its followers have ended too, and then 7 s more for one of them. When the network of the Pod is removed, each
+ * observation would wait 3 s for an answer. So the operator asks again only when the Pod should have ended.
  */
 const isShuttingDown = ({ metadata }: Pod, now: number): boolean =>
   metadata?.deletionTimestamp !== undefined && now < milliseconds(metadata.deletionTimestamp) + endMs;
 
-/** The kubelet kills the process, and then removes its network. The time of the deletion is in whole seconds. */
+/** Added to the deletion time of a Pod. The kubelet kills the process, and then removes its network. The time of the deletion is in whole seconds. */
 const endMs = 3_000;
 
 /**
@@ -125,13 +127,13 @@ export function aroundToRead(cluster: ClusterName, reads: Labelled, isScheduled 
   };
 }
 
-/** The data of a member is not lost while its volume exists. */
+/** The volumes in the status that the PVC of their member no longer names. The data of a member is not lost while its volume exists. */
 const volumesWithoutClaim = (reads: Labelled): readonly (string | undefined)[] =>
   (reads.cluster.status?.members ?? []).flatMap(({ name, volume }) =>
     claimOf(reads, name)?.spec?.volumeName === volume ? [] : volume,
   );
 
-/** After a restart of the operator, the watch can be later than the first observation. */
+/** Whether the status shows that the cluster had a schedule. After a restart of the operator, the watch can be later than the first observation. */
 const wasScheduled = ({ status }: EtcdCluster): boolean =>
   status?.conditions?.some(({ type }) => type === 'BackedUp') === true;
 
@@ -199,26 +201,31 @@ export function needsConnections(
   );
 }
 
+/** Whether NOSPACE is raised, or an operation requests a compaction. */
 const mayNeedSpace = (o: Pick<Observed, 'members' | 'tasks'>): boolean =>
   isRaised(o, 'NOSPACE') || o.tasks?.some(({ spec }) => spec.compact === true) === true;
 
-/** It possibly defragments its database. Of a learner that waits, the operator knows more already. */
+/** Whether a running member does not answer: it possibly defragments its database. Not for a learner that is known to wait. */
 const isSilentProcess = ({ answer, pod }: Member): boolean =>
   pod?.container.state === 'running' && isSilent(answer) && !('announcing' in answer);
 
-/** The first members usually answer within two seconds. */
+/** Whether the first members have not formed a cluster after 30 s. They usually answer within two seconds. */
 export const isFirstStartLong = ({ status }: EtcdCluster, now: number): boolean =>
   status?.clusterID === undefined &&
   status?.bootstrap?.startTime !== undefined &&
   now - milliseconds(status.bootstrap.startTime) >= 30_000;
 
-/** Outside maintenance windows the operator still finishes a replacement. Then the cluster has more members than the spec asks for. */
+/**
+ * Whether a rollout is under way. Outside maintenance windows the operator still finishes a replacement. Then the cluster has more members than the spec
+ * asks for.
+ */
 function isRolling(o: Parameters<typeof membersBehind>[0] & Pick<Observed, 'now'>): boolean {
   const { rollout, size } = o.cluster.spec;
   if (rollout.paused || membersBehind(o).length === 0) return false;
   return closedNow(o) === undefined || o.members.length > size;
 }
 
+/** Whether a voter does not serve, its PVC is being deleted, or its node is cordoned. */
 function isInQuestion({ nodes }: Pick<Observed, 'nodes'>, { answer, pod, claim }: Member): boolean {
   const serves = answer.reachable && answer.linearizable && pod?.inQuorum === true;
   return !serves || claim?.deleting === true || nodes[pod.node ?? '']?.cordoned === true;

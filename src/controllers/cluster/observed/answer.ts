@@ -10,6 +10,7 @@ export interface AlarmFacts {
   readonly memberID?: string;
 }
 
+/** What a member has answered about its state, or why it is unreachable. */
 export type Answer =
   | {
       readonly reachable: false;
@@ -77,22 +78,25 @@ export type Answer =
       readonly peakMemory?: number;
     };
 
-/** A host that refuses the connection is reachable: its etcd starts or stops. */
+/** Whether the member is unreachable without refusing the connection. A host that refuses it works: its etcd starts or stops. */
 export const isSilent = (answer: Answer): boolean => !answer.reachable && answer.refused !== true;
 
 export type Unreachable = Extract<Answer, { reachable: false }>;
 type Reachable = Extract<Answer, { reachable: true }>;
+/** The fields of an answer that come from the metrics endpoint of the member. */
 export type Metrics = Pick<
   Reachable,
   'activePeers' | 'probes' | 'clusterVersion' | 'raftSnapshots' | 'revision' | 'compactRevision' | 'peakMemory'
 >;
 type OfRead = Pick<Reachable, 'linearizable' | 'linearizableError' | 'asksForUser'>;
+/** The fields of an answer that come from the Status RPC. */
 type OfStatus = Omit<Reachable, keyof OfRead | keyof Metrics>;
 const alarmFacts = ({ type, memberID }: Alarm): AlarmFacts => ({
   type,
   ...(memberID === undefined ? {} : { memberID: toHex(memberID) }),
 });
 
+/** Converts the response of the Status RPC. */
 export const answerOfStatus = (s: Status): OfStatus => ({
   reachable: true,
   clusterID: toHex(s.header.clusterID),
@@ -129,6 +133,7 @@ export const failedRead = (error: unknown): OfRead => ({
   ...userAsked(error),
 });
 
+/** Sets `asksForUser` if etcd has refused a call for lack of a user. */
 const userAsked = (error: unknown): Pick<OfRead, 'asksForUser'> =>
   hasCode(error, 'UserRequired') ? { asksForUser: true } : {};
 
@@ -137,6 +142,7 @@ const words = (error: unknown): string => (error instanceof Error ? error.messag
 
 // The membership list of etcd.
 
+/** An entry of etcd's membership list. */
 export interface ListedMember {
   /** Hex. */
   readonly id: string;
@@ -153,7 +159,7 @@ export type Membership =
   | {
       readonly known: true;
       readonly members: readonly ListedMember[];
-      /** Each voter that has another list, with that list in words. Absent where all agree. */
+      /** Each voter that has another list, with that list as text. Absent where all agree. */
       readonly disagreeing?: readonly string[];
     }
   | { readonly known: false; readonly why: string };
@@ -168,6 +174,7 @@ export const listedMember = (m: EtcdMember): ListedMember => ({
 
 // What the operator found when it compared the data of the voters.
 
+/** The result of comparing the HashKV of the voters. */
 export interface Comparison {
   /** Milliseconds since the epoch: when the operator first asked these voters about this difference, and when it asked last. */
   readonly since: number;
@@ -178,7 +185,7 @@ export interface Comparison {
   readonly hashes: Readonly<Record<string, string>>;
 }
 
-/** What voters have kept of a compaction. From 3.5 on, etcd computes a hash of all data there, and the operator gets it for nothing. */
+/** The result of comparing the hashes that voters keep of a compaction. From 3.5 on, etcd hashes all data there, so the operator gets it at no cost. */
 export interface Compaction {
   /** Milliseconds since the epoch: when the operator asked for the last compaction. */
   readonly at: number;

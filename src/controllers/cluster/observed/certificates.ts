@@ -5,8 +5,9 @@ import type { ConfigMap } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
 import type { Authorities } from '../desired/tls.ts';
 
+/** The CAs that members trust, and the state that the certificate controller reports. */
 export interface Certificates extends Authorities {
-  /** When the first certificate ends; milliseconds since the epoch. */
+  /** When the first certificate expires; milliseconds since the epoch. */
   readonly endsAt?: number;
   /** Members trust no CA that is older; milliseconds since the epoch. */
   readonly trustingSince?: number;
@@ -18,7 +19,7 @@ export interface Certificates extends Authorities {
   readonly refusal?: string;
 }
 
-/** The keys of the ConfigMap. Applications can use them, too. */
+/** Reads the CAs from the trust ConfigMap. Applications can use its keys, too. */
 export function certificatesIn(cluster: string, configMaps: readonly ConfigMap[]): Certificates | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === tlsNames(cluster).trust);
   if (found === undefined) return undefined;

@@ -7,6 +7,7 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { latchOf, type Latch } from './latch.ts';
 import { hasNoOwner, notesOfOthers } from './metadata.ts';
 
+/** What decisions need to know of a member's PVC. */
 export interface ClaimFacts {
   readonly uid: string;
   /** Milliseconds since the epoch. Only of a PVC that gets, or has got, restored data. */
@@ -35,7 +36,7 @@ export interface ClaimFacts {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** The state of a volume that grows. */
+/** The state of a volume expansion in progress. */
 export interface GrowthFacts {
   /** Since when only the file system still has to grow, in milliseconds since the epoch. The kubelet does that. */
   readonly fileSystemSince?: number;
@@ -63,6 +64,7 @@ export function claimFacts(claim: Claim, volume: VolumeFound | undefined): Claim
   };
 }
 
+/** The creation time, only for a PVC that is the target of a restore. */
 const restoreFacts = (claim: Claim): Pick<ClaimFacts, 'createdAt'> =>
   latchOf(claim).restored === undefined ? {} : { createdAt: milliseconds(claim.metadata?.creationTimestamp ?? '') };
 

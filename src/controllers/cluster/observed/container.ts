@@ -1,4 +1,4 @@
-// What the container of a member does, in the words of its scheduler, kubelet or etcd. Pure.
+// The state of a member's container, with the messages of its scheduler, kubelet or etcd. Pure.
 import { annotations } from '../../../crd/labels.ts';
 import { withoutUser } from '../../../crd/helpers/pod-security.ts';
 import { condition, type Pod } from '../../../kube/objects.ts';
@@ -6,15 +6,17 @@ import { withoutUndefined } from '../../../values/without-undefined.ts';
 import { containersOf } from '../desired/container.ts';
 import { ticketName } from '../desired/names.ts';
 
+/** Whether the Pod is in a terminal phase. */
 export const hasEnded = ({ status }: Pod): boolean => status?.phase === 'Failed' || status?.phase === 'Succeeded';
 
+/** The state of the etcd container of a Pod. */
 export function containerFacts(pod: Pod): ContainerFacts {
   if (hasEnded(pod)) return { state: 'exited', message: sentence(pod.status?.reason, pod.status?.message) };
   const status = pod.status?.containerStatuses?.find((c) => c.name === 'etcd');
   return ofState(pod, status?.state ?? {}, asOrdered(pod, status?.lastState?.terminated));
 }
 
-/** What keeps a container that is to run once from having done so; undefined while that takes its time, and afterwards. */
+/** Why a container that runs once has failed or cannot start. Undefined while it makes normal progress, and after success. */
 export function troubleOfOnce(pod: Pod, name: string, program = 'etcd'): string | undefined {
   const { terminated, waiting } = stateOf(pod, name);
   if (terminated?.exitCode === 0) return undefined;
@@ -25,7 +27,7 @@ export function troubleOfOnce(pod: Pod, name: string, program = 'etcd'): string 
 export const stateOf = (pod: Pod, name: string): ContainerState =>
   containerStatuses(pod).find((c) => c.name === name)?.state ?? {};
 
-/** Those of init containers too. */
+/** The statuses of all containers of a Pod, init containers included. */
 export const containerStatuses = ({ status }: Pod) => [
   ...(status?.initContainerStatuses ?? []),
   ...(status?.containerStatuses ?? []),
@@ -42,14 +44,14 @@ function ofState(pod: Pod, { running, terminated, waiting: why }: ContainerState
   return { state: 'pending', message: whyPending(pod, why), ...(isUsual(why) ? {} : { blocked: true }) };
 }
 
-/** The kubelet ended this container for another image. That is no error, but a process that does not serve clients yet reports one. */
+/** Treats an exit as clean if the kubelet stopped the container for another image. A process that does not serve clients yet reports an error then. */
 function asOrdered({ metadata }: Pod, end: Terminated | undefined): Terminated | undefined {
   const former = metadata?.annotations?.[annotations.formerContainer];
   const isOrdered = end !== undefined && former !== undefined && end.containerID === former;
   return isOrdered && endOf(end).cause === undefined ? { exitCode: 0 } : end;
 }
 
-/** Also of one that was started often of late because its image was changed. */
+/** The facts of a container in CrashLoopBackOff. That includes one that restarted often only because its image was changed. */
 function backOff(why: string, last: Terminated | undefined): ContainerFacts {
   if (last === undefined) return { state: 'exited', message: why };
   if (last.exitCode !== 0) return { state: 'exited', ...ended(last) };
@@ -66,6 +68,7 @@ interface Waiting {
   readonly message?: string | undefined;
 }
 
+/** Why a container has not started, for the status. */
 function whyPending(pod: Pod, why: Waiting | undefined, container = 'etcd'): string {
   const { reason = '', message = '' } = why ?? {};
   if (isUsual(why)) return whyNotMade(pod);
@@ -73,10 +76,10 @@ function whyPending(pod: Pod, why: Waiting | undefined, container = 'etcd'): str
   return withoutUser(message) ?? sentence(reason, message);
 }
 
-/** A kubelet tells in turns that pulling failed, and that it waits before it tries again; older ones say only in the first why. */
+/** The waiting reasons of a failed pull. A kubelet alternates between them; older ones give the cause only with the first. */
 const pulling = new Set(['ErrImagePull', 'ImagePullBackOff']);
 
-/** Also where the kubelet is not allowed to pull, or does not trust the image. */
+/** Whether the container waits for an image that cannot be pulled. Also where the kubelet is not allowed to pull, or does not trust the image. */
 export const lacksImage = (pod: Pod, container: string): boolean =>
   [...pulling, 'ErrImageNeverPull', 'RegistryUnavailable', 'SignatureValidationFailed'].includes(
     stateOf(pod, container).waiting?.reason ?? '',
@@ -85,18 +88,19 @@ export const lacksImage = (pod: Pod, container: string): boolean =>
 const imageOf = (pod: Pod, container: string): string =>
   containersOf(pod).find((c) => c.name === container)?.image ?? 'of the container';
 
+/** The kubelet's message about a failed pull, without repeated and varying parts. */
 function whyNotPulled(image: string, reason: string, message: string): string {
   const why =
     reason === 'ErrImagePull' ? message : (/^Back-off pulling image "[^"]*": (.*)$/s.exec(message)?.[1] ?? '');
   const words = why
     .replace(/^ErrImagePull: /, '')
     .replace(/^rpc error: code = \w+ desc = /, '')
-    // The image again and again: a plan has no room for it.
+    // These prefixes repeat the image, and the message of a plan has no room for that.
     .replace(/^failed to pull and unpack image "[^"]*": /, '')
     .replace(/^failed to resolve reference "[^"]*": /, '')
     .replace(`${image}: `, '')
     .replace(/^failed to do request: \w+ "[^"]*": /, '')
-    // The port of our own side is another one each time.
+    // The local port differs each time.
     .replace(/(\d):\d+->/g, '$1->');
   return withoutEnd(words === '' ? notPulled(image) : `${notPulled(image)}: ${words}`);
 }
@@ -104,11 +108,11 @@ function whyNotPulled(image: string, reason: string, message: string): string {
 const notPulled = (image: string): string =>
   `its image ${image.replace(/(@sha256:[0-9a-f]{12})[0-9a-f]+/, '$1…')} cannot be pulled`;
 
-/** A kubelet gives the details of why a container is Pending only now and then. The end of a container has its own words each time. */
+/** Keeps the details of the last Pending message: a kubelet gives them only now and then. A terminated container has its own message each time. */
 export const withEarlierDetails = (now: ContainerFacts, before: ContainerFacts): ContainerFacts =>
   now.state === 'pending' ? { ...now, message: steadyWords(now.message, before.message) } : now;
 
-/** Keeps the words of the last observation where today's are the same without details. Else the status would change each time. */
+/** Keeps the message of the last observation if the new one is the same without details. Else the status would change each time. */
 export const steadyWords = (now: string, before: string | undefined): string =>
   before?.startsWith(`${now}: `) === true ? before : now;
 
@@ -127,7 +131,10 @@ export function imageToStart(pod: Pod): string | undefined {
   return isPrepared && isNext && !asksRegistry(pod) ? image : undefined;
 }
 
-/** From Kubernetes 1.35 on, the kubelet checks a pull Secret also for an image that the node has. */
+/**
+ * Whether the kubelet can contact the registry before it starts the container. From Kubernetes 1.35 on, the kubelet checks a pull Secret also for an image
+ * that the node has.
+ */
 const asksRegistry = ({ spec }: Pod): boolean =>
   spec?.containers[0]?.imagePullPolicy === 'Always' || (spec?.imagePullSecrets ?? []).length > 0;
 
@@ -136,6 +143,7 @@ export function whyUnscheduled(pod: Pod): string | undefined {
   return scheduled?.status === 'False' ? sentence(scheduled.reason, withoutPreemption(scheduled.message)) : undefined;
 }
 
+/** What a container without an error waits for: the scheduler, its volume and network, or its creation. */
 function whyNotMade(pod: Pod): string {
   const unscheduled = whyUnscheduled(pod);
   if (unscheduled !== undefined) return unscheduled;
@@ -146,7 +154,7 @@ function whyNotMade(pod: Pod): string {
   return `${node} sets up its volume and network; if that lasts, \`kubectl describe pod ${pod.metadata?.name ?? ''}\` says why`;
 }
 
-/** That no other Pod can give its place up says nothing new, and a plan has no room for it. */
+/** Cuts the part about preemption from the scheduler's message. It says nothing new, and the message of a plan has no room for it. */
 const withoutPreemption = (message = ''): string => message.replace(/\.? preemption: .*$/s, '');
 
 const schedulerOf = ({ spec }: Pod): string => spec?.schedulerName ?? 'default-scheduler';
@@ -157,10 +165,11 @@ const isUsual = ({ reason }: Waiting = {}): boolean => reason === undefined || u
 const sentence = (reason: string | undefined, message: string | undefined): string =>
   withoutEnd([reason, message].filter((part) => part !== undefined && part !== '').join(': '));
 
+/** The state of a member's etcd container. */
 export interface ContainerFacts {
   /** `awaitsTicket`: everything is there but the ticket. `pending`: not yet so far. */
   readonly state: 'pending' | 'awaitsTicket' | 'running' | 'exited';
-  /** In the words of the scheduler or the kubelet; empty where all is well. */
+  /** The message of the scheduler or the kubelet; empty if there is no problem. */
   readonly message: string;
   /** The kubelet has tried to create the container, and reports an error. */
   readonly blocked?: true;
@@ -184,7 +193,7 @@ export const endOf = ({ exitCode, message }: Terminated): ContainerEnd =>
 
 function endInWords({ reason, message, exitCode }: Terminated, program = 'etcd'): string {
   const how = reason === undefined || reason === 'Error' ? '' : ` (${reason})`;
-  // The kernel ends a process in the middle of its work, so the last words say nothing about the cause.
+  // The kernel ends a process in the middle of its work, so its last log line says nothing about the cause.
   const why =
     reason === 'OOMKilled'
       ? 'it needs more memory'
@@ -192,7 +201,7 @@ function endInWords({ reason, message, exitCode }: Terminated, program = 'etcd')
   return `${program} ended with code ${String(exitCode ?? 'unknown')}${how}${why === '' ? '' : `: ${why}`}`;
 }
 
-/** Each layer of containerd and runc says that it has failed. A message then has no room for the cause, which is last. */
+/** Matches the prefixes that each layer of containerd and runc adds to an error. With them, a message has no room for the cause, which is last. */
 const layersOfRuntime =
   /^((failed to create \w+ task|[\w ]+ create failed|unable to start container \w+|error during container init|error setting cgroup config for [\w ]+): )+/;
 
@@ -204,7 +213,7 @@ function causeOf(message: string | undefined): EndCause | undefined {
   return causes.find(([phrase]) => words.includes(phrase))?.[1];
 }
 
-/** The phrases of etcd's source, the same from 3.4 to 3.7. */
+/** Log phrases that identify why etcd exited. They are from etcd's source, the same from 3.4 to 3.7. */
 const causes: readonly (readonly [string, EndCause])[] = [
   ['cannot fetch cluster info from peer urls', 'EmptyDisk'],
   ['found data inconsistency with peers', 'DataDiffers'],
@@ -218,7 +227,7 @@ function lastWords(log = ''): string {
   return [msg, error].filter((part) => part !== undefined).join(': ');
 }
 
-/** Where etcd refuses a flag, the line before its usage text says which flag. */
+/** The last line of a log. Where etcd refuses a flag, the line before its usage text says which flag. */
 function lastLine(lines: readonly string[]): string {
   const usage = lines.indexOf('Usage:');
   return (usage > 0 ? lines[usage - 1] : lines.at(-1)) ?? '';
@@ -233,6 +242,7 @@ function jsonOr<T>(text: string, otherwise: T): T {
   }
 }
 
+/** How a container terminated. */
 export interface ContainerEnd {
   /** The exit code. Absent: the kubelet does not know. */
   readonly code?: number;
@@ -240,6 +250,7 @@ export interface ContainerEnd {
   readonly cause?: EndCause;
 }
 
+/** The known causes of an exit of etcd. */
 export type EndCause =
   /** etcd found no data, and no peer answered its question about the cluster. */
   | 'EmptyDisk'

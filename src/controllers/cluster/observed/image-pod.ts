@@ -1,4 +1,4 @@
-// An image Pod tries the next images of a member on its node, before the member restarts. Pure.
+// The state of an image Pod, which pulls and checks the next images of a member on its node, before the member restarts. Pure.
 import { annotations } from '../../../crd/labels.ts';
 import type { Pod } from '../../../kube/objects.ts';
 import { milliseconds } from '../../../values/time.ts';
@@ -23,7 +23,10 @@ export function imagePodFacts(pod: Pod, beside: Pod | undefined, logs: Logs): Im
   });
 }
 
-/** The operator 0.1.0 also ran the container `check-v2`, which can hold up the others for ever. Without a hash, such a Pod is replaced. */
+/**
+ * The hash that the Pod was made from. Empty for a Pod of operator 0.1.0 with the container `check-v2`, which can block the others for ever: so it is
+ * replaced.
+ */
 const hashOf = (pod: Pod): string =>
   writtenImage(pod, 'check-v2') === undefined ? (pod.metadata?.annotations?.[annotations.podHash] ?? '') : '';
 
@@ -38,7 +41,7 @@ function imageFacts(pod: Pod, name: string, log: LogsOfPod[string] | undefined):
   return [{ image, version: versionOfContainer(pod, name), ...versionFacts(pod, name, log) }];
 }
 
-/** Webhooks can add containers of others. */
+/** Whether this is one of our containers that print a version. Webhooks can add containers of others. */
 const isOfVersion = (pod: Pod, name: string): boolean => writtenImage(pod, name) !== undefined;
 
 const stepsOf = (pod: Pod): readonly string[] =>
@@ -50,7 +53,7 @@ const lingers = (pod: Pod): boolean =>
   pod.spec?.activeDeadlineSeconds !== 1 &&
   (pod.status?.containerStatuses ?? []).some(({ name, state }) => !isOfVersion(pod, name) && !state?.terminated);
 
-/** While the container runs, a missing version is no trouble: the operator reads the log again. */
+/** The version that a container has printed, or why it has not. While it runs, a missing version is no problem: the operator reads the log again. */
 function versionFacts(
   pod: Pod,
   name: string,
@@ -65,7 +68,7 @@ function versionFacts(
 const troubleOfStep = (pod: Pod, name: string): string | undefined =>
   troubleOfOnce(pod, name) ?? (stateOf(pod, name).waiting && troubleOfOthers(pod, stepsOf(pod)));
 
-/** The reason of the scheduler, the kubelet, or the init container of another tool. A container of ours that failed has its own reason. */
+/** Why the Pod cannot run: the reason of the scheduler, the kubelet, or the init container of another tool. A failed container of ours has its own reason. */
 function failureOf(pod: Pod): Pick<ImagePodFacts, 'failed' | 'hasNoRoom' | 'isUnscheduled'> {
   const { status } = pod;
   const unscheduled = whyUnscheduled(pod);
@@ -101,6 +104,7 @@ export function withHeard(now: ImagePodFacts, before: ImagePodFacts | undefined)
   return { ...now, images };
 }
 
+/** The state of the Pod that pulls and checks the next images of a member. */
 export interface ImagePodFacts {
   readonly uid: string;
   /** Milliseconds since the epoch. */
@@ -121,6 +125,7 @@ export interface ImagePodFacts {
   readonly images: readonly ImageFacts[];
 }
 
+/** The result of checking one image. */
 export interface ImageFacts {
   /** As the operator wrote it. */
   readonly image: string;
@@ -132,7 +137,7 @@ export interface ImageFacts {
   readonly trouble?: string;
 }
 
-/** By UID of an image Pod. */
+/** The logs of image Pods, by UID. */
 export type Logs = Readonly<Record<string, LogsOfPod>>;
 
 /** By container: the log, or why the operator cannot read it. */

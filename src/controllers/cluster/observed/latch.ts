@@ -2,6 +2,7 @@
 import { annotations } from '../../../crd/labels.ts';
 import type { Claim, Pod } from '../../../kube/objects.ts';
 
+/** Durable facts about a member, stored as annotations on its PVC (with storage in memory: on its Pod). */
 export interface Latch {
   /** Hex. */
   readonly clusterID?: string;
@@ -25,30 +26,29 @@ export interface Latch {
   readonly defragmented?: string;
   /** `No`: the volume gets the data of a snapshot, and no member starts there before that. Afterwards: the manifest of the snapshot. */
   readonly restored?: string;
-  /** JSON: what the restore of a moment or of a plain file has brought. See reached.ts. */
+  /** JSON: the result of a point-in-time restore, or of the restore of a plain file. See reached.ts. */
   readonly reached?: string;
   /** How far the data goes that is left after a loss of quorum: the term and the index of the last log entry, such as `2/399`. */
   readonly lastEntry?: string;
   /** The same of the old member whose data this one has got. A later loss of quorum is not about that entry. */
   readonly copiedEntry?: string;
-  /** `Follows`: the volume has only a copy of another etcd. `TakenOver`: it can have writes of its own. Written before the promotion. */
+  /** `Follows`: the volume only replicates another etcd. `TakenOver`: it can have writes of its own. Written before the promotion. */
   readonly standby?: 'Follows' | 'TakenOver';
-  /** JSON: which etcd the volume has a copy of, and how far. See standby.ts. */
+  /** JSON: which etcd the volume replicates, and how far. See standby.ts. */
   readonly copyOf?: string;
   /** Why the operator removes the member. Written before the removal, so a member with this note can still be in the list. */
   readonly removed?: Removal;
 }
 
 /**
- * `NeverJoined`: the member never had data. `NeverVoted`: a learner, so no write depends on its data. `ByHand`: another tool removed it.
- * `Corrupt`: most voters had other data.
- * `Superseded`: other data has replaced that of the whole cluster: a snapshot, or what was left after a loss of quorum. Only a person deletes
- * such a PVC.
+ * Why a member is removed. `NeverJoined`: the member never had data. `NeverVoted`: a learner, so no write depends on its data. `ByHand`: another tool
+ * removed it. `Corrupt`: most voters had other data. `Superseded`: other data has replaced that of the whole cluster: a snapshot, or what was left after a
+ * loss of quorum. Only a person deletes such a PVC.
  */
 export const removals = ['Scaled', 'Replaced', 'Corrupt', 'NeverJoined', 'NeverVoted', 'ByHand', 'Superseded'] as const;
 export type Removal = (typeof removals)[number];
 
-/** Only a person deletes such a PVC, and no cluster uses it again. */
+/** Whether the member was removed as corrupt or superseded. Only a person deletes such a PVC, and no cluster uses it again. */
 export const isSetAside = ({ removed }: Latch): boolean => removed === 'Corrupt' || removed === 'Superseded';
 
 /** Other members have, or possibly have, other data. */
@@ -58,6 +58,7 @@ export const isDoubted = ({ data }: Latch): boolean => data === 'Differs';
 export const isDeparture = (removed: Removal | undefined): boolean =>
   removed === 'Scaled' || removed === 'Replaced' || removed === 'Corrupt';
 
+/** The fields of the latch that are stored as plain strings. */
 const latchKeys = [
   'clusterID',
   'memberID',

@@ -15,6 +15,7 @@ import { notesOfOthers, orphanFacts, type Notes } from './metadata.ts';
 import type { PodFacts } from './pod.ts';
 import type { RestorePodFacts } from './restore/restore.ts';
 
+/** One member: its Kubernetes objects, its latch, its entry in the membership list, and its own answer. */
 export interface Member {
   readonly name: string;
   readonly peerURL: string;
@@ -70,6 +71,7 @@ const changeOf = (cluster: ClusterName, live: Service, desired: Service): Servic
 
 // The ticket of a member: the ConfigMap without which its etcd does not start.
 
+/** The state of a member's ticket: the ConfigMap without which its etcd does not start. */
 export interface TicketFacts extends Notes {
   readonly uid: string;
   readonly voided: boolean;

@@ -19,12 +19,13 @@ export const notesOfOthers = ({ metadata }: KubeObject): Notes =>
 export const hasLabels = ({ metadata }: KubeObject, wanted: Readonly<Record<string, string>>): boolean =>
   Object.entries(wanted).every(([name, value]) => metadata?.labels?.[name] === value);
 
+/** The entries whose key matches. Undefined if there are none. */
 export function picked(all: Readonly<Record<string, string>> = {}, isPicked: (name: string) => boolean) {
   const entries = Object.entries(all).filter(([name]) => isPicked(name));
   return entries.length === 0 ? undefined : Object.fromEntries(entries);
 }
 
-/** The operator gives all objects an owner, except PVCs. So the cluster of this object was deleted with cascade=orphan. */
+/** Whether the object is orphaned: its cluster was deleted with cascade=orphan. The operator gives all objects an owner, except PVCs. */
 export const hasNoOwner = ({ metadata }: KubeObject): boolean => (metadata?.ownerReferences ?? []).length === 0;
 
 export const orphanFacts = (object: KubeObject): { orphaned?: true } => (hasNoOwner(object) ? { orphaned: true } : {});

@@ -20,7 +20,7 @@ export interface PolicyFacts {
   readonly refusedAt?: number;
 }
 
-/** Only the labels and annotations that the operator sets. Others can be large, and decide nothing. */
+/** The policy with only the labels and annotations that the operator sets. Others can be large, and decide nothing. */
 export function ownPolicy(cluster: ClusterName, { metadata = {}, spec }: NetworkPolicy): NetworkPolicy {
   const { uid = '', ownerReferences = [] } = metadata;
   const given = withInherited(cluster);
@@ -35,14 +35,15 @@ export function ownPolicy(cluster: ClusterName, { metadata = {}, spec }: Network
   };
 }
 
+/** Names the owner of a policy that is not ours. */
 export function foreignPolicy({ metadata }: NetworkPolicy): NonNullable<PolicyFacts['foreign']> {
   const owner = metadata?.ownerReferences?.[0];
   return owner === undefined ? {} : { owner: `${owner.kind}/${owner.name}` };
 }
 
 /**
- * The Deployments of the chart and of the manifests select by these two labels, so all replicas have the same values. Undefined without them,
- * and in the network of the host, where selectors do not apply.
+ * A selector for all operator Pods, derived from this one. The Deployments of the chart and of the manifests select by these two labels, so all replicas
+ * have the same values. Undefined without them, and in the network of the host, where selectors do not apply.
  */
 export function operatorPodsLike({ metadata, spec }: Pod): OperatorPods | undefined {
   const found = pick(metadata?.labels, [labels.name, 'app.kubernetes.io/instance']);

@@ -18,13 +18,13 @@ export interface NodeFacts {
   readonly images?: readonly string[];
 }
 
-/** The names of what the operator needs of a node. */
+/** The labels and images that the operator looks for on a node. */
 export interface NeededOfNode {
   readonly labels?: readonly string[];
   readonly images?: readonly string[];
 }
 
-/** Events of a watch have no exact type. */
+/** A Node as a watch reports it: watch events have no exact type. */
 export type NodeObject = KubeObject & Pick<Node, 'spec' | 'status'>;
 
 /** `node`: undefined if it does not exist. */
@@ -45,6 +45,7 @@ export function nodeFacts(node: NodeObject | undefined, needed: NeededOfNode = {
 const labelsOf = ({ metadata }: NodeObject, { labels = [] }: NeededOfNode): Pick<NodeFacts, 'labels'> =>
   labels.length === 0 ? {} : { labels: picked(metadata?.labels, (name) => labels.includes(name)) ?? {} };
 
+/** Those of the needed images that the node has, and that need no credentials there. */
 function imagesOf({ status }: NodeObject, { images = [] }: NeededOfNode): Pick<NodeFacts, 'images'> {
   const free = checksAccess(status?.nodeInfo?.kubeletVersion) ? images.filter(isPublic) : images;
   const found = free.filter((image) => status?.images?.some(({ names }) => names?.includes(image)));

@@ -19,6 +19,7 @@ import type { RestoreAsked, RestoreSource } from './restore/restore.ts';
 import type { ScheduleFacts, VersionSnapshot } from './snapshots.ts';
 import type { StandbyFacts } from './standby/standby.ts';
 
+/** One observation of a cluster: the only input of every decision. */
 export interface Observed {
   /** Milliseconds since the epoch: the only clock of a decision. */
   readonly now: number;
@@ -64,7 +65,7 @@ export interface Observed {
   readonly protection?: 'enforced' | 'absent' | 'unknown';
   /** The namespace is being deleted. The operator reads that only while something goes away, is refused or is stalled. */
   readonly isNamespaceEnding?: true;
-  /** The cluster is new, and the operator creates many others first. */
+  /** The cluster is new, and waits for a creation slot. */
   readonly waitsForTurn?: true;
   /** The EtcdSnapshotSchedules of the cluster, by name. Absent if there are none. */
   readonly schedules?: readonly ScheduleFacts[];
@@ -94,7 +95,7 @@ export interface Observed {
   readonly leftByCheck?: { readonly keys: number; readonly hasAgent: boolean };
   /** Absent at the first observation. */
   readonly earlier?: EarlierObservation;
-  /** `plan`: the reason of the plan whose act was refused last. `message`: the words of Kubernetes or etcd. Absent after the act succeeds. */
+  /** `plan`: the reason of the plan whose act was refused last. `message`: that of Kubernetes or etcd. Absent after the act succeeds. */
   readonly refused?: { readonly plan: string; readonly message: string };
 }
 
@@ -113,7 +114,7 @@ export interface EarlierObservation {
   readonly moved?: { readonly from: string; readonly times: number };
   /** The last refusal for each user. */
   readonly passwordsRefused?: readonly RefusedPassword[];
-  /** Steps beside the plan that were refused in the last minute. */
+  /** Background steps that were refused in the last minute. */
   readonly refusedAside?: readonly RefusedStep[];
   /** Kubernetes has refused the Pods that check new images, in the last five minutes and for this generation of the spec. */
   readonly imagePodsRefused?: { readonly generation: number | undefined; readonly message: string };
@@ -128,8 +129,10 @@ export type Timers = {
   readonly diverged?: number;
 };
 
+/** The key of a timer. */
 export type Timer = keyof Timers;
 
+/** The states that the operator times. */
 export type TimerKind =
   | 'down' // A voter is down.
   | 'unwell' // A voter answers, but serves no clients.

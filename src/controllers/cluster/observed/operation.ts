@@ -13,7 +13,7 @@ export interface Task extends OperationIdentity {
   readonly check?: Pick<CheckStatus, 'writingTime' | 'verdict'> & { readonly uid: string };
 }
 
-/** The oldest first. */
+/** The open EtcdOperations as tasks, the oldest first. */
 export const openTasks = (operations: readonly EtcdOperation[]): readonly Task[] =>
   operations
     .filter(({ metadata, status }) => metadata?.deletionTimestamp === undefined && status?.completionTime === undefined)
@@ -35,6 +35,7 @@ const checkOf = (metadata: EtcdOperation['metadata'], status: EtcdOperation['sta
   check: { uid: metadata?.uid ?? '', ...status?.check },
 });
 
+/** The rolling restart that open EtcdOperations request. */
 export interface Restart {
   /** Every voter restarts whose Pod is not younger than this; milliseconds since the epoch. */
   readonly at: number;
@@ -43,7 +44,7 @@ export interface Restart {
   readonly ignoresWindows: boolean;
 }
 
-/** The newest operation counts: one restart of each member completes all of them. Undefined if no operation is open. */
+/** Merges the open Restart operations. The newest operation counts: one restart of each member completes all of them. Undefined if no operation is open. */
 export function restartAsked(tasks: readonly Task[]): Restart | undefined {
   const restarts = tasks.filter(({ spec }) => spec.type === 'Restart');
   if (restarts.length === 0) return undefined;

@@ -10,6 +10,7 @@ import { containerFacts, hasEnded, stateOf, type ContainerFacts } from './contai
 import { notesOfOthers, orphanFacts } from './metadata.ts';
 import { resourceFacts, type ResourceFacts } from './resources.ts';
 
+/** What decisions need to know of a member's Pod. */
 export interface PodFacts {
   readonly uid: string;
   /** Milliseconds since the epoch. Absent in dumps of older operators. */
@@ -95,13 +96,14 @@ function mediumOfPod({ spec }: Pod): PodFacts['medium'] {
   return data?.emptyDir === undefined ? undefined : 'Memory';
 }
 
+/** See `PodFacts.needsProbes`: true for a Pod with other containers, or with a changed image. */
 function needsProbes({ metadata, spec }: Pod): true | undefined {
   const sidecars = (spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const hasOthers = (spec?.containers.length ?? 0) + sidecars.length > 1;
   return hasOthers || metadata?.annotations?.[annotations.formerContainer] !== undefined ? true : undefined;
 }
 
-/** Labels and annotations of the operator. */
+/** The facts in the labels and annotations of the operator. */
 function notesOf(pod: Pod) {
   const { labels: own, annotations: notes } = pod.metadata ?? {};
   const touched = notes?.[annotations.touched];
@@ -124,6 +126,7 @@ function certificateFacts({ metadata, spec }: Pod) {
   };
 }
 
+/** The ID of the etcd container, and whether its image is changing or was replaced. */
 function containerOf(pod: Pod) {
   const { metadata, status } = pod;
   const containerID = status?.containerStatuses?.find(({ name }) => name === 'etcd')?.containerID;
@@ -140,7 +143,7 @@ function unschedulableSince(pod: Pod): number | undefined {
   return reason === 'Unschedulable' && since !== undefined ? milliseconds(since) : undefined;
 }
 
-/** Both times are in whole seconds, from the clock of the node. */
+/** Whether a condition dates from before the running container started. Both times are in whole seconds, from the clock of the node. */
 function isStale(since: string | undefined, pod: Pod): boolean {
   const started = stateOf(pod, containerName).running?.startedAt;
   return since !== undefined && started !== undefined && milliseconds(since) < milliseconds(started);

@@ -9,6 +9,7 @@ import type { Resources } from '../desired/amounts.ts';
 import { containerName } from '../desired/container.ts';
 import { containerStatuses, stateOf } from './container.ts';
 
+/** The CPU and memory of the etcd container, and the state of an in-place resize. */
 export interface ResourceFacts {
   /** In the spec of the Pod. An autoscaler or a LimitRange can have set them. */
   readonly asked: Resources;
@@ -39,6 +40,7 @@ export interface OpenResize {
   readonly sentAt?: number;
 }
 
+/** A refused in-place resize. */
 export interface ResizeRefusal {
   /** Of the EtcdCluster. After any edit, the operator tries again. */
   readonly generation: number;
@@ -74,7 +76,7 @@ function unfinishedOf(pod: Pod): ResourceFacts['unfinished'] {
   return found && { reason: found.reason ?? '', message: found.message ?? '' };
 }
 
-/** People can edit annotations. A note in another form counts as none. */
+/** Parses the operator's notes about resizes. People can edit annotations. A note in another form counts as none. */
 function notesOf({ metadata }: Pod) {
   const note = <T>(name: string, is: (value: unknown) => value is T): T | undefined => {
     const value = jsonIn(metadata?.annotations?.[name]);

@@ -6,6 +6,7 @@ import { milliseconds } from '../../../values/time.ts';
 
 // The schedules that take snapshots of a cluster, as their own controller reports them.
 
+/** The state of an EtcdSnapshotSchedule of the cluster. */
 export interface ScheduleFacts {
   readonly name: string;
   readonly schedule: string;
@@ -30,6 +31,7 @@ export function scheduleFacts({ metadata, spec, status }: EtcdSnapshotSchedule):
 
 // The snapshot that the operator takes before the version changes, as its own controller reports it.
 
+/** The state of the snapshot that is taken before a version change. */
 export interface VersionSnapshot {
   readonly name: string;
   readonly state: 'running' | 'complete' | 'over';
@@ -39,12 +41,13 @@ export interface VersionSnapshot {
   readonly trouble?: Trouble;
 }
 
+/** Why a snapshot is not complete, and whether a person must act. */
 export interface Trouble {
   readonly words: string;
   readonly needsPerson: boolean;
 }
 
-/** Somebody can have created the EtcdSnapshot again, for another cluster. It is of no use then. */
+/** The state of this EtcdSnapshot. `over` if it is being deleted, or somebody has recreated it for another cluster: it is of no use then. */
 export function versionSnapshotOf(snapshot: EtcdSnapshot, clusterName: string): VersionSnapshot {
   const { metadata, spec, status = { observedGeneration: -1 } } = snapshot;
   const isUsable = metadata?.deletionTimestamp === undefined && spec.clusterName === clusterName;
@@ -59,7 +62,7 @@ function progressOf(status: EtcdSnapshotStatus): Omit<VersionSnapshot, 'name'> {
   return { state: 'running', ...(trouble === undefined ? {} : { trouble }) };
 }
 
-/** The last failure counts also while the next attempt runs: the cause is probably still there. */
+/** Why a running snapshot is not complete. The last failure counts also while the next attempt runs: the cause is probably still there. */
 export function troubleOf({ lastFailure, conditions = [], message = '' }: EtcdSnapshotStatus): Trouble | undefined {
   const reason = conditions.find(({ type }) => type === 'Ready')?.reason ?? 'TakingSnapshot';
   const isStalled = conditions.some(({ type, status }) => type === 'Stalled' && status === 'True');

@@ -10,26 +10,27 @@ import type { Ports } from '../reconcile.ts';
 import { eventOf } from '../report/plan.ts';
 import { tooManyClusters } from '../report/unobserved.ts';
 
-/** How often a refused cluster looks for room. That needs no request. */
+/** How often a refused cluster is checked for a free slot. That needs no request. */
 export const recheckMs = 30_000;
 
 const isRefused = ({ status }: EtcdCluster): boolean => status?.plan?.reason === 'TooManyClusters';
 
+/** Whether the status shows that the operator has worked on this cluster. */
 const isAdmitted = (cluster: EtcdCluster): boolean => cluster.status?.plan !== undefined && !isRefused(cluster);
 
-/** Keys are `namespace/name`. */
+/** Admits at most `max` EtcdClusters per namespace. Keys are `namespace/name`. */
 export class ClusterLimit {
   readonly #max: number;
   /** By namespace. */
   readonly #admitted = new Map<string, Set<string>>();
-  /** `told`: the status has the refusal, for the current spec. */
+  /** Clusters that are not admitted. `told`: the status has the refusal, for the current spec. */
   readonly #candidates = new Map<string, 'new' | 'told'>();
 
   constructor(max: number) {
     this.#max = max;
   }
 
-  /** For each change that the watch reports. */
+  /** Updates the admission of a cluster from a watch event. */
   note(key: string, cluster: EtcdCluster, change: Change): void {
     if (change === 'DELETED') return this.forget(key);
     if (isAdmitted(cluster)) return this.#admit(key);
@@ -47,16 +48,17 @@ export class ClusterLimit {
     this.#candidates.delete(key);
   }
 
-  /** The cluster has found no room so far. */
+  /** The cluster has found no free slot so far. */
   isCandidate(key: string): boolean {
     return this.#candidates.has(key);
   }
 
+  /** The status of the cluster already shows the refusal, for the current spec. */
   isTold(key: string): boolean {
     return this.#candidates.get(key) === 'told';
   }
 
-  /** Before each pass. False: the cluster gets none, and its status says why. */
+  /** Called before each reconcile. False: the cluster is over the limit and is not reconciled, and its status says why. */
   async admits(ports: Ports, key: string): Promise<boolean> {
     if (!this.#candidates.has(key)) return true;
     if (this.#hasRoom(key)) this.#admit(key);
@@ -65,7 +67,7 @@ export class ClusterLimit {
     return !this.#candidates.has(key);
   }
 
-  /** The watch can be behind, so the cluster is read again. */
+  /** Writes the refusal to the status. The watch can lag, so the cluster is read again first. */
   async #refuse({ sources, actors, onDecision }: Ports, key: string): Promise<void> {
     const [namespace = '', name = ''] = key.split('/');
     const cluster = await orAbsent(sources.kube.get(etcdClusters, { namespace, name }));

@@ -7,7 +7,7 @@ import type { Budgets } from '../../runtime/budgets.ts';
 import type { KubeReads } from '../observe/kube.ts';
 import type { Observed } from '../observed/observed.ts';
 
-/** An observation of this size always has room, so large clusters never stop the repair of ordinary ones. */
+/** Only the part of an observation above this size counts against the budget, so large clusters never stop the repair of ordinary ones. */
 const ordinaryBytes = 128 * 1024;
 
 export class MemoryBudget {
@@ -21,12 +21,15 @@ export class MemoryBudget {
     this.#maxBytes = limits.observationBytes;
   }
 
-  /** Undefined: the next pass reads the objects again. */
+  /** Returns `reads` if the cache has room for them. Undefined: the next reconcile reads the objects again. */
   ifRoom(key: string, reads: KubeReads): KubeReads | undefined {
     return this.#reads.reserve(key, sizeOf(reads)) ? reads : undefined;
   }
 
-  /** Decisions compare an observation with the last one, so a cluster whose observation cannot be kept gets none. */
+  /**
+   * Reserves memory for an observation, or returns a TooLarge error. Decisions compare an observation with the last one, so a cluster whose observation
+   * cannot be kept gets none.
+   */
   refusalOf(key: string, observed: Observed): KubeError | undefined {
     if (this.#observations.reserve(key, Math.max(0, sizeOf(observed) - ordinaryBytes))) return undefined;
     const words = `the large EtcdClusters in namespace ${namespaceIn(key)} take more than ${inMiB(this.#maxBytes)} with their objects`;

@@ -1,11 +1,11 @@
-// What the operator has read of a resting cluster, in less memory. It needs the Pods once a minute, and they are most of it. Pure.
+// Compresses the cached reads of an idle cluster. Its Pods are most of them, and are needed only once a minute. Pure.
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { KubeReads } from '../observe/kube.ts';
 
-/** Equal to `reads`. Each use of `pods` unpacks them. */
+/** Returns a value equal to `reads`, with the Pods compressed. Each access to `pods` decompresses them. */
 export function packed(reads: KubeReads): KubeReads {
   const { pods, ...others } = reads;
-  // Text, because the Buffer is a part of a much larger one.
+  // Kept as a string, because the Buffer is a slice of a much larger one.
   const bytes = deflateRawSync(JSON.stringify(pods), { level: 1 }).toString('latin1');
   return {
     ...others,

@@ -1,12 +1,12 @@
-// Which clusters the operator looks at first: repairs, then everything else that runs, and creations last. The phases come from the watch,
-// so they are known before the first pass: after a start, clusters that were unwell go first.
+// The queue priority of each cluster: repairs first, then everything else that runs, and creations last. The phases come from the watch, so they are known
+// before the first reconcile: after a start, unhealthy clusters go first.
 import type { EtcdCluster, EtcdClusterStatus, Phase } from '../../../crd/schema/etcdcluster.ts';
 import type { Priority } from '../../../kube/queue/lanes.ts';
 import { condition, type Pod } from '../../../kube/objects.ts';
 import type { Change } from '../../../kube/watcher.ts';
 import { memberOf } from '../observe/join.ts';
 
-/** `quiet`: usual, but a change of one of its objects can be the loss of a member. */
+/** The priority that follows from the status alone. `quiet`: `usual`, but urgent after a change of one of its objects, which can be the loss of a member. */
 type Standing = Priority | 'quiet';
 
 const standings: Readonly<Record<Phase, Standing>> = {
@@ -30,21 +30,23 @@ function standingOf({ phase = 'Creating', clusterID, bootstrap }: Partial<EtcdCl
   return phase === 'ActionNeeded' && !hadData ? 'lowest' : standings[phase];
 }
 
+/** Derives the queue priority of each cluster from watch events. */
 export class Precedence {
   readonly #standings = new Map<string, Standing>();
+  /** Clusters with a change since their last reconcile began. */
   readonly #changed = new Set<string>();
-  /** Of clusters in the phase Healthy. */
+  /** The member count of each cluster in the phase Healthy. */
   readonly #sizes = new Map<string, number>();
-  /** The members whose Pods are ready, and stay. */
+  /** By cluster: the members whose Pods are ready and not terminating. */
   readonly #ready = new Map<string, Set<string>>();
   readonly #isStuck: (key: string) => boolean;
 
-  /** `isStuck`: the creation of the cluster gets nowhere. Its passes can be slow, for example with a webhook that does not answer. */
+  /** `isStuck`: the creation of the cluster makes no progress. Its passes can be slow, for example with a webhook that does not answer. */
   constructor(isStuck: (key: string) => boolean) {
     this.#isStuck = isStuck;
   }
 
-  /** `key` is `namespace/name`. */
+  /** Records a watch event of an EtcdCluster. `key` is `namespace/name`. */
   note(key: string, { status }: EtcdCluster, change: Change): void {
     if (change === 'DELETED') this.#standings.delete(key);
     else this.#standings.set(key, standingOf(status));
@@ -52,6 +54,7 @@ export class Precedence {
     else this.#sizes.delete(key);
   }
 
+  /** Records whether the Pod of a member is ready. */
   notePod(key: string, pod: Pod, change: Change): void {
     const [member, ready] = [memberOf(pod), this.#ready.get(key) ?? new Set<string>()];
     const isReady = condition(pod, 'Ready')?.status === 'True';
@@ -67,6 +70,7 @@ export class Precedence {
     if (this.#standings.has(key)) this.#changed.add(key);
   }
 
+  /** Clears the change flag: a reconcile has seen the changes so far. */
   notePass(key: string): void {
     this.#changed.delete(key);
   }
@@ -78,7 +82,10 @@ export class Precedence {
     return this.#changed.has(key) || this.#lacksPod(key) ? 'urgent' : 'usual';
   }
 
-  /** A replica that has just started has seen no change, and the status is from before the end of the last one. */
+  /**
+   * Whether a Healthy cluster has fewer ready Pods than members. A replica that has just started has seen no change, and the status dates from the
+   * previous replica.
+   */
   #lacksPod(key: string): boolean {
     return (this.#ready.get(key)?.size ?? 0) < (this.#sizes.get(key) ?? 0);
   }

@@ -1,5 +1,6 @@
-// Whether a cluster rests, and until when. A pass over a resting cluster only takes its pulse (observe/pulse.ts): it decides and writes nothing.
-// Danger avoided: a status that is late. So a cluster rests only while the watches and the pulse see all that a whole pass would see. Pure.
+// Whether a cluster is idle, and until when. The reconcile of an idle cluster is only a health probe (observe/health-probe.ts): it decides and writes
+// nothing.
+// Danger avoided: a status that is late. So a cluster is idle only while the watches and the probe see all that a full reconcile would see. Pure.
 // Why this way: docs/decisions/0039-clusters-at-rest.md
 import { natureOf } from '../../../crd/reasons.ts';
 import { same } from '../../../values/same.ts';
@@ -15,7 +16,7 @@ import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import { statusOf } from '../report/status.ts';
 
-/** When the next whole pass is due, in milliseconds since the epoch. Undefined: the cluster does not rest. */
+/** When the next full reconcile is due, in milliseconds since the epoch. Undefined: the cluster is not idle. */
 export function restsUntil(observation: Observation): number | undefined {
   const { observed: o } = observation;
   if (!isContent(o) || !isWatched(observation) || !isWell(observation)) return undefined;
@@ -32,7 +33,10 @@ function isContent(o: Observed): boolean {
   return isOnPurpose && aside === undefined && o.earlier?.refusedAside === undefined;
 }
 
-/** A watch or the pulse reports a change of these, or `nextRead` has their time. With any other field, each pass reads something. */
+/**
+ * The fields of an observation whose changes a watch or the health probe reports, or that `nextReadAt` schedules. With any other field, each reconcile
+ * reads something.
+ */
 const watched: ReadonlySet<string> = new Set<keyof Observed>([
   'auth',
   'authNotes',
@@ -62,19 +66,20 @@ const watched: ReadonlySet<string> = new Set<keyof Observed>([
   'taken',
 ]);
 
-/** No watch reports a Pod or a Service without labels. */
+/** Whether every change to this observation would be noticed. No watch reports a Pod or a Service without labels. */
 const isWatched = ({ observed: o, reads }: Observation): boolean =>
   Object.keys(o).every((field) => watched.has(field)) &&
   o.services.length === reads.services.length &&
   Object.values(reads.foundPods).every((pod) => pod === 'gone');
 
+/** All members with a Pod are healthy voters, the state of authentication is known where it matters, and no timer runs. */
 function isWell({ observed: o, asked }: Observation): boolean {
   const running = o.members.filter(({ pod }) => pod !== undefined);
   const lacksAuth = o.auth === undefined && asked.some(({ tls }) => tls !== undefined || hasUsers(o));
   return running.every(isPlainVoter) && !lacksAuth && runningTimers(o).length === 0;
 }
 
-/** With `activePeers`, a decision depends on the connections of the member, which the pulse does not see. */
+/** A healthy voter that the health probe fully covers. With `activePeers`, a decision depends on its connections, which the probe does not see. */
 function isPlainVoter(m: Member): boolean {
   const answer = answerOf(m);
   if (answer === undefined || !isVoter(m)) return false;
@@ -83,7 +88,7 @@ function isPlainVoter(m: Member): boolean {
 
 const longestMs = 60_000;
 
-/** What no watch reports keeps its pace: Secrets, users, and the hashes of compactions. New sizes get into the status when they are due. */
+/** When the next periodic read is due, of what no watch reports: Secrets, users, and the hashes of compactions. Or when new sizes are due in the status. */
 function nextRead({ now, members, auth, login, collectorCA, compaction, earlier }: Observed): number {
   const numbersDue = (earlier?.numbersAt ?? 0) + numbersEveryMs;
   const comparedAt = members.filter(isVoter).length > 1 ? compaction?.at : undefined;
@@ -95,19 +100,22 @@ function nextRead({ now, members, auth, login, collectorCA, compaction, earlier 
   );
 }
 
-/** Asks the rules now what they will say at the end. So no rule has to announce that a window opens, or that a snapshot is late. */
+/**
+ * Whether plan and status will be the same at `until`: evaluates the rules for that time. So no rule has to announce that a window opens, or that a
+ * snapshot is late.
+ */
 function staysUntil(o: Observed, until: number): boolean {
   const later = { ...o, now: until - 1 };
   return isContent(later) && same(statusOf(later, decide(later).decided), o.cluster.status);
 }
 
 /**
- * The pause after a pulse that found nothing new, on a replica with so many clusters. It takes a hundred pulses a second for as long as a
- * hanging member is in the status within 15 s. Kubernetes reports a killed member.
+ * The interval between health probes of an idle cluster, on a replica with this many clusters. It allows a hundred probes a second, as long as a hanging
+ * member still shows in the status within 15 s. Kubernetes reports a killed member.
  */
 export const pulseEveryMs = (clusters: number): number => Math.min(8_000, Math.max(5_000, clusters * 10));
 
 const beatMs = 500;
 
-/** Shortens a long pause, so that the pulses of many clusters come together. A process that wakes up for each one needs more CPU. */
+/** Shortens a long delay to end on a tick, so that the health probes of many clusters run together. A process that wakes up for each one needs more CPU. */
 export const onBeat = (ms: number, now: number): number => (ms < 10 * beatMs ? ms : ms - ((now + ms) % beatMs));

@@ -1,22 +1,22 @@
-// New clusters take turns. Otherwise the PVC and the Pod of a repair would wait behind a thousand others: for the provisioner, for the
-// scheduler, and for the kubelet. A creation that gets nowhere goes on without a turn, so it blocks no other.
-// Losing all this only lets more clusters begin at once. The numbers: docs/decisions/0041-overload.md
+// Limits how many clusters are created concurrently. Otherwise the PVC and the Pod of a repair would wait behind a thousand others: for the provisioner, for
+// the scheduler, and for the kubelet. A creation that makes no progress continues without a slot, so it blocks no other.
+// Losing this state only lets more clusters begin at once. The numbers: docs/decisions/0041-overload.md
 import type { EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { milliseconds } from '../../../values/time.ts';
 
 const turns = 16;
 const turnsBesideRepair = 4;
 
-/** A creation loses its turn when its plan is this old. A repair counts until the cluster is healthy, and at most for this time after an act. */
+/** A creation loses its slot when its plan is this old. A repair counts until the cluster is healthy, and at most for this time after an act. */
 const patienceMs = 15_000;
 
-/** Also for a creation whose plans go round in circles, or that the operator cannot observe. */
+/** The longest that a creation holds a slot. Covers one whose plans loop, or that the operator cannot observe. */
 const longestTurnMs = 60_000;
 
-/** While others wait, one pass for all that Kubernetes has done in this time, instead of one for each change. */
+/** Debounces watch events of a creation. While others wait, one pass for all that Kubernetes has done in this time, instead of one for each change. */
 const gatherMs = 1_000;
 
-/** After these plans, it is up to Kubernetes and the members. */
+/** Plan reasons after which a creation only waits for Kubernetes and the members. */
 const upToOthers = new Set([
   'Bootstrapping',
   'WaitingForMembers',
@@ -31,16 +31,17 @@ interface Turn {
   isUpToOthers: boolean;
 }
 
-/** Keys are `namespace/name`. */
+/** Hands out a limited number of slots to new clusters. Keys are `namespace/name`. */
 export class Turns {
   readonly #now: () => number;
   readonly #onTurn: (key: string) => void;
-  /** By namespace, and the namespaces take turns too: one with 300 new clusters does not hold up another. */
+  /** Waiting clusters by namespace. Namespaces are served round-robin: one with 300 new clusters does not hold up another. */
   readonly #waiting = new Map<string, Set<string>>();
   #waitingCount = 0;
   readonly #running = new Map<string, Turn>();
+  /** Creations that made no progress, and continue without a slot. */
   readonly #stuck = new Set<string>();
-  /** Until when each one counts. */
+  /** Clusters under repair, and until when each one counts as such. */
   readonly #repairs = new Map<string, number>();
 
   /** `now`: milliseconds since the epoch. `onTurn`: a cluster that has waited needs a pass. */
@@ -49,7 +50,7 @@ export class Turns {
     this.#onTurn = onTurn;
   }
 
-  /** For a cluster that has no objects yet. False: it waits from now on. */
+  /** Asks for a slot for a cluster that has no objects yet. False: it is queued. */
   take(key: string): boolean {
     if (this.#running.has(key) || this.#stuck.has(key)) return true;
     if (this.#waiting.size === 0 && this.#isFree()) {
@@ -63,7 +64,7 @@ export class Turns {
     return false;
   }
 
-  /** After each observation of any cluster. Without a status, the cluster is deleted, or another replica works on it. */
+  /** Updates slots and repairs after each observation of any cluster. Without a status, the cluster is deleted, or another replica works on it. */
   note(key: string, status: EtcdClusterStatus | undefined): void {
     if (status !== undefined && (isCreation(status) || (this.#running.has(key) && isUnsettled(status)))) {
       this.#noteCreation(key, status);
@@ -79,17 +80,18 @@ export class Turns {
     return this.#stuck.has(key);
   }
 
+  /** Whether any cluster is under repair. */
   isRepairing(): boolean {
     for (const [key, until] of this.#repairs) if (until <= this.#now()) this.#repairs.delete(key);
     return this.#repairs.size > 0;
   }
 
-  /** Number of clusters that wait for their turn. */
+  /** Number of clusters that wait for a slot. */
   waiting(): number {
     return this.#waitingCount;
   }
 
-  /** The cluster has a turn, and others wait for it. */
+  /** The cluster has a slot, and others wait for one. */
   holdsUpOthers(key: string): boolean {
     return this.#waiting.size > 0 && this.#running.has(key);
   }
@@ -99,11 +101,12 @@ export class Turns {
     return this.#waiting.size > 0 && this.#running.get(key)?.isUpToOthers === true ? gatherMs : 0;
   }
 
-  /** The least time until a pass that no change asks for. */
+  /** The minimum delay of a reconcile that no change triggers. */
   pauseMs(key: string): number {
     return this.#waiting.get(namespaceOf(key))?.has(key) === true ? longestTurnMs : this.gatherMs(key);
   }
 
+  /** Updates the slot of a creation, and releases it if the creation is stuck. */
   #noteCreation(key: string, { plan }: EtcdClusterStatus): void {
     if (plan === undefined || plan.reason === 'WaitingForTurn') return;
     const turn = this.#running.get(key);
@@ -113,6 +116,7 @@ export class Turns {
     this.#stuck.add(key);
   }
 
+  /** Takes back expired slots, and gives free ones to waiting clusters. */
   #giveTurns(): void {
     if (this.#waiting.size === 0) return;
     for (const [key, { since }] of this.#running) {
@@ -156,10 +160,10 @@ export class Turns {
   }
 }
 
-/** The end of a creation has another phase already. A first member that is late needs no repair. */
+/** Whether a cluster with a slot is still finishing its creation, which has another phase by then. A first member that is late needs no repair. */
 const isUnsettled = ({ phase, plan }: EtcdClusterStatus): boolean => plan?.kind === 'Act' || phase === 'Degraded';
 
-/** A cluster whose spec stops it at the start asks for a turn again. */
+/** Whether the status is that of a cluster being created. One whose spec stops it at the start asks for a slot again. */
 function isCreation({ phase, plan, clusterID, bootstrap }: EtcdClusterStatus): boolean {
   if (phase === 'Creating') return true;
   return phase === 'ActionNeeded' && clusterID === undefined && (bootstrap !== undefined || plan?.kind === 'Act');

@@ -34,7 +34,7 @@ import {
 } from '../../observed/auth/grants.ts';
 import type { Remembered, Sources } from '../observe.ts';
 
-/** Undefined for a cluster that has nothing to do with EtcdUsers. */
+/** Reads the EtcdUsers, their accounts in etcd, and the notes about them. Undefined for a cluster that has nothing to do with EtcdUsers. */
 export async function observeGrants(
   sources: Sources,
   asked: readonly Asked[],
@@ -42,7 +42,7 @@ export async function observeGrants(
   remembered: Remembered,
 ): Promise<GrantFacts | undefined> {
   const { last } = remembered;
-  // The watches report each change in Kubernetes, and the questions about authentication set the pace for everything else.
+  // The watches report each change in Kubernetes, and everything else is read again as often as the state of authentication.
   if (remembered.reads !== undefined && o.auth === last?.auth) return last?.grants;
   const notes = grantsIn(o.cluster.metadata?.name ?? '', configMaps);
   if (!isConcerned(o, notes, remembered)) return undefined;
@@ -53,6 +53,7 @@ export async function observeGrants(
   return withAccounts(sources, asked, { ...o, grants: facts }, last);
 }
 
+/** Adds the seed, the accounts in etcd, and the users in terminating namespaces. Adds nothing if etcd cannot be queried. */
 async function withAccounts(
   sources: Sources,
   asked: readonly Asked[],
@@ -67,7 +68,7 @@ async function withAccounts(
   return withEnding(sources.kube, o, { ...known, found });
 }
 
-/** The list has the EtcdUsers of all clusters, so each cluster makes it only after a change. */
+/** The EtcdUsers of the last observation, if still valid. The list has the EtcdUsers of all clusters, so each cluster requests it only after a change. */
 function stillListed(sources: Sources, { reads, last }: Remembered): ListedUsers | undefined {
   if (reads === undefined || last?.grants === undefined) return undefined;
   const { users, listed, skipped } = last.grants;
@@ -76,6 +77,7 @@ function stillListed(sources: Sources, { reads, last }: Remembered): ListedUsers
   return isComplete ? withoutUndefined<ListedUsers>({ users, listed, skipped }) : undefined;
 }
 
+/** The UIDs of listed EtcdUsers whose namespace was terminating at the last observation. */
 const stillEnding = ({ users }: ListedUsers, last: Seen | undefined): readonly string[] =>
   (last?.grants?.ending ?? []).filter((uid) => users.some((user) => user.uid === uid));
 
@@ -84,6 +86,7 @@ const isConcerned = (o: Seen, notes: GrantFacts['notes'], { hasEtcdUsers }: Reme
   accountsInEtcd(o).length > 0 ||
   (notes !== undefined && (notes.grants.length > 0 || notes.clusterID === ''));
 
+/** Swallows an error of Kubernetes or etcd, and rethrows all others. */
 function unknown(error: unknown): undefined {
   if (error instanceof KubeError || error instanceof EtcdError) return undefined;
   throw error;
@@ -115,10 +118,10 @@ async function readSeed(kube: Kube, o: Seen): Promise<GrantFacts['seed']> {
   );
 }
 
-/** So long, a change by hand can go unnoticed. */
+/** How long an account that was read from etcd is cached. A manual change can go unnoticed for so long. */
 const keptMs = 300_000;
 
-/** What the last observation knew of accounts with which the operator had nothing to do. */
+/** The accounts of the last observation that needed no change, and have not expired from the cache. */
 function settledAccounts(o: Seen, last: Seen | undefined): GrantFacts['found'] {
   if (last === undefined || latchedClusterID(last) !== latchedClusterID(o)) return {};
   return Object.fromEntries(
@@ -132,7 +135,10 @@ function settledAccounts(o: Seen, last: Seen | undefined): GrantFacts['found'] {
 
 const atOnce = 32;
 
-/** No change follows from an old answer: the operator reads each account again that it would change. */
+/**
+ * Reads accounts from etcd in batches, except unchanged cached ones. No change follows from an old answer: the operator reads each account again that it
+ * would change.
+ */
 async function readAccounts({ etcd, now }: Sources, via: Endpoint, o: Seen): Promise<GrantFacts['found']> {
   const found: Record<string, FoundAccount> = {};
   const due: KnownAccount[] = [];
@@ -155,7 +161,7 @@ async function readAccounts({ etcd, now }: Sources, via: Endpoint, o: Seen): Pro
 const isOf = (account: KnownAccount) => (entry: AuthEntry) =>
   'user' in entry ? usernamesOf(account).includes(entry.user) : 'role' in entry && entry.role === account.role;
 
-/** Only for accounts that are about to get something. Without an answer, these accounts are unknown. */
+/** Adds which EtcdUsers are in a terminating namespace. Only for accounts that are about to get something. Without an answer, these accounts are unknown. */
 async function withEnding(kube: Kube, o: Seen, grants: GrantFacts): Promise<GrantFacts> {
   const getting = workOf({ ...o, grants })
     .filter(({ account, changes }) => !grants.ending.includes(account.uid) && !changes.every(isRemoval))

@@ -10,7 +10,7 @@ import type { Observed } from '../../observed/observed.ts';
 import type { Labelled } from '../kube.ts';
 import type { Remembered, Sources } from '../observe.ts';
 
-/** The operator does not watch Secrets. */
+/** How long the read of a Secret is cached. The operator does not watch Secrets. */
 export const secretKeptMs = 30_000;
 
 export async function observeLogin(

@@ -17,10 +17,12 @@ interface Kept {
 
 const keptOf = oncePerObject<Kube, Map<string, Kept>>(() => new Map());
 
-/** A list of one page is read each time. 10,000 are read twice in a minute. */
+/** The answer from a list of at most this size (one page) is not cached. */
 const fewest = 500;
+/** The cache time for each listed snapshot: 10,000 are read twice in a minute. */
 const msForEach = 3;
 
+/** Which EtcdSnapshots to list, and how to derive the source of a restore from them. */
 export interface Question {
   readonly scope: Scope;
   /** All else that the answer depends on. */
@@ -28,7 +30,7 @@ export interface Question {
   readonly answer: (snapshots: readonly EtcdSnapshot[]) => RestoreSource;
 }
 
-/** Empty if the operator is not allowed to list EtcdSnapshots. */
+/** Answers the query from a list or from the cache. Empty if the operator is not allowed to list EtcdSnapshots. */
 export async function fromSnapshots(
   kube: Kube,
   now: number,

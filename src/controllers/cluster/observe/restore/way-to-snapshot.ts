@@ -1,4 +1,4 @@
-// With which Secrets a restore reads the data of an EtcdSnapshot. Those that have stored it can be gone.
+// Chooses the destination and the Secrets with which a restore reads the data of an EtcdSnapshot. Those that stored it can be gone.
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
 import { editedWay } from '../../../../crd/helpers/same-store.ts';
@@ -14,7 +14,7 @@ import type { SnapshotLocation } from '../../desired/restore-pod.ts';
 import type { RestoreSource, Source } from '../../observed/restore/restore.ts';
 import { allowedWays, storedWays } from '../../observed/restore/snapshot-ways.ts';
 
-/** The first allowed way whose Secrets exist. */
+/** Sets the location to the first allowed access path whose Secrets exist. */
 export async function withUsableWay(kube: Kube, cluster: EtcdCluster, source: Source): Promise<RestoreSource> {
   const { snapshot, location } = source;
   if (snapshot === undefined || location === undefined) return source;
@@ -26,6 +26,7 @@ export async function withUsableWay(kube: Kube, cluster: EtcdCluster, source: So
   return withoutUndefined<RestoreSource>({ location: await firstWithSecrets(kube, cluster, ways), restricted });
 }
 
+/** The message for a snapshot to which `restrictDestination` allows no access path. */
 function whyNoWay(cluster: EtcdCluster, { metadata }: EtcdSnapshot, { destination }: SnapshotLocation): string {
   const { cause = '' } = violationOf(restrictionsOf(cluster), { destination }) ?? {};
   return `EtcdSnapshot ${metadata?.name ?? ''} is of another cluster, and ${cause}`;
@@ -48,13 +49,14 @@ async function editOf(
     : { edited: [], restricted: violation.cause };
 }
 
+/** The first location whose Secrets exist, else the first one. */
 async function firstWithSecrets(kube: Kube, { metadata }: EtcdCluster, ways: readonly SnapshotLocation[]) {
   if (ways.length === 1) return ways[0];
   const lacks = await Promise.all(ways.map((way) => lacksSecret(kube, metadata?.namespace ?? '', way)));
   return ways[Math.max(0, lacks.indexOf(false))];
 }
 
-/** False also if the operator is not allowed to read Secrets. */
+/** Whether a Secret of the destination is missing. False also if the operator is not allowed to read Secrets. */
 async function lacksSecret(kube: Kube, namespace: string, { destination }: SnapshotLocation): Promise<boolean> {
   const names = mountsOf(destination).flatMap(({ volume }) => volume.secret?.secretName ?? []);
   try {

@@ -1,4 +1,4 @@
-// Reads what the source of a copy has in Kubernetes. These objects are not ours, so no watch reports them: each observation reads them again.
+// Reads what the source of a standby has in Kubernetes. These objects are not ours, so no watch reports them: each observation reads them again.
 import type { FeederState } from '../../../../agent/protocol/feed-task.ts';
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../../crd/kinds.ts';
@@ -20,7 +20,7 @@ import {
   type OldService,
 } from '../../observed/standby/source-objects.ts';
 
-/** Nothing without `spec.standby`. After a complete switch, only the Services. */
+/** Reads the Services, Pods and EtcdCluster of the source. Nothing without `spec.standby`. After a complete switch, only the Services. */
 export async function observeOld(
   kube: Kube,
   { cluster, standby }: Pick<Observed, 'cluster' | 'standby'>,
@@ -42,7 +42,7 @@ export async function observeOld(
   return { old: withoutUndefined<OldObjects>({ services: old, pods: seen, unnamed, cluster: source }) };
 }
 
-/** Clients wait now, and a namespace can have thousands of Pods. */
+/** Reads only the source Pods that `status.switch` records. Clients wait during the cutover, and a namespace can have thousands of Pods. */
 async function notedPods(kube: Kube, { metadata: { namespace = '' } = {}, status }: EtcdCluster): Promise<Pod[]> {
   const noted = status?.switch?.pods ?? [];
   const found = await Promise.all(noted.map(({ name }) => orAbsent(kube.get(pods, { namespace, name }))));
@@ -55,13 +55,13 @@ const namedServices = (kube: Kube, { metadata: { namespace = '' } = {}, spec }: 
 const allServices = async (kube: Kube, { metadata: { namespace = '' } = {} }: EtcdCluster) =>
   (await kube.list(services, { namespace, cached: true, brief: withoutAnnotations })).items;
 
-/** A namespace can have thousands of objects of others. */
+/** Drops the annotations to save memory: a namespace can have thousands of objects of others. */
 const withoutAnnotations = <T extends KubeObject>(object: T): T => ({
   ...object,
   metadata: { ...object.metadata, annotations: {} },
 });
 
-/** What `oldPod` reads. */
+/** Reduces a Pod to the fields that `toSourcePod` reads. */
 function briefPod({ metadata = {}, spec, status = {} }: Pod): Pod {
   const { containerStatuses: _, initContainerStatuses: __, ...rest } = status;
   const volumes = (spec?.volumes ?? []).filter(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined);
@@ -72,7 +72,7 @@ function briefPod({ metadata = {}, spec, status = {} }: Pod): Pod {
   });
 }
 
-/** The Services of the members of an EtcdCluster have only the port for peers. */
+/** Matches Services that lead to a client port and are not in `standby.services`. Those of the members of an EtcdCluster have only the port for peers. */
 const isUnnamed =
   ({ spec }: EtcdCluster) =>
   ({ name, type, targets }: OldService): boolean =>
@@ -80,7 +80,7 @@ const isUnnamed =
     targets.some((target) => ['client', String(clientPort)].includes(target)) &&
     spec.standby?.services?.includes(name) !== true;
 
-/** A Pod that has ended still shows its address, which another Pod can have now. */
+/** Lists the Pods of the namespace, without those of this cluster and terminated ones: these still show an address that another Pod can have now. */
 async function otherPods(kube: Kube, { metadata: { namespace = '', uid } = {} }: EtcdCluster): Promise<Pod[]> {
   const { items } = await kube.list(pods, { namespace, cached: true, brief: briefPod });
   return items.filter(
@@ -96,7 +96,7 @@ const isOfSource =
     (status?.switch?.pods ?? []).some((noted) => noted.uid === uid) ||
     (feeder?.answering ?? []).some(({ address }) => addresses.includes(address));
 
-/** In this namespace, or in one that the URLs of the source's members name. */
+/** Finds the EtcdCluster with the cluster ID of the source: in this namespace, or in one that the URLs of the source's members name. */
 async function sourceCluster(
   kube: Kube,
   { metadata = {}, status }: EtcdCluster,
@@ -113,6 +113,7 @@ async function sourceCluster(
   return found && oldCluster(found);
 }
 
+/** The first namespace that the client URLs of the source name, as a list. */
 const namespacesOf = (feeder: FeederState | undefined): readonly string[] =>
   (feeder?.source?.members ?? [])
     .flatMap(({ clientURLs }) => clientURLs)

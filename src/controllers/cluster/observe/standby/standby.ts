@@ -1,4 +1,4 @@
-// Reads the feeder of a copy. The key of the feeder stays here. A cluster without `standby` is not asked.
+// Reads the feeder of a standby. The key of the feeder stays here. A cluster without `standby` is not asked.
 import type { Feeders } from '../../../../agent/protocol/ask-feeder.ts';
 import { feederKeyFile } from '../../../../agent/protocol/feed-task.ts';
 import type { StandbyPhase } from '../../../../crd/schema/etcdcluster.ts';

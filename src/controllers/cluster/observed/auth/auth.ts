@@ -8,8 +8,10 @@ import { passwordIn, type PasswordFlaw } from '../../../../values/password.ts';
 import { isRecord } from '../../../../values/same.ts';
 import { authNotesName, type ClusterName } from '../../desired/names.ts';
 
+/** A reference to the key of a Secret that holds a password. */
 export type PasswordSecret = NonNullable<NonNullable<EtcdClusterSpec['auth']>['rootPasswordSecret']>;
 
+/** The users and roles in etcd, and the state of the Secrets with their passwords. */
 export interface AuthFacts {
   /** When etcd answered; milliseconds since the epoch. */
   readonly at: number;
@@ -21,7 +23,7 @@ export interface AuthFacts {
   readonly flaws?: Readonly<Record<string, readonly PasswordFlaw[]>>;
 }
 
-/** What the operator has done. etcd does not show it. */
+/** The operator's record of the users, roles and passwords that it has set. etcd does not show that. */
 export interface AuthNotes {
   /** The etcd cluster that these notes are about. */
   readonly clusterID: string;
@@ -39,6 +41,7 @@ export interface AuthNotes {
   readonly operator?: string;
 }
 
+/** The notes, with the identity of the ConfigMap that stores them. */
 export interface StoredNotes extends AuthNotes {
   /** Of the ConfigMap. */
   readonly uid: string;
@@ -55,6 +58,7 @@ export interface RefusedPassword {
   readonly at: number;
 }
 
+/** Replaces the entry of this user. Keeps `since` if the same version was refused before. */
 export function withRefusal(
   all: readonly RefusedPassword[],
   { user, version, message }: PasswordRefused,
@@ -64,24 +68,29 @@ export function withRefusal(
   return [...all.filter((each) => each.user !== user), { user, version, words: message, since, at }];
 }
 
-/** A user can have the name `constructor`. */
+/** The version of the Secret whose password was last set for this user. Own properties only: a user can have the name `constructor`. */
 export const notedVersion = ({ passwords }: AuthNotes, user: string): string | undefined =>
   Object.hasOwn(passwords, user) ? passwords[user] : undefined;
 
-/** In base64. */
+/** The value of a key of a Secret, in base64. */
 export const valueIn = ({ data = {} }: Secret, key: string): string | undefined =>
   Object.hasOwn(data, key) ? data[key] : undefined;
 
 export const nameOfPassword = ({ name, key }: PasswordSecret): string => `${name}/${key}`;
 
-/** Changes with each write to the Secret. A digest would help to guess the password. */
+/**
+ * Identifies a password by UID and resourceVersion of its Secret, so it changes with each write. Empty without a password. A digest would help to guess
+ * the password.
+ */
 export const passwordVersion = (secret: Secret, key: string): string =>
   passwordIn(valueIn(secret, key) ?? '') === undefined
     ? ''
     : `${secret.metadata?.uid ?? ''}/${secret.metadata?.resourceVersion ?? ''}`;
 
+/** The key of the notes in their ConfigMap. */
 export const notesKey = 'notes';
 
+/** Reads the notes from their ConfigMap. Damaged notes count as empty. */
 export function authNotesIn({ name }: ClusterName, configMaps: readonly ConfigMap[]): StoredNotes | undefined {
   const found = configMaps.find(({ metadata }) => metadata?.name === authNotesName(name));
   if (found === undefined) return undefined;

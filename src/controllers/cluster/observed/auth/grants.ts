@@ -7,6 +7,7 @@ import type { AuthEntry } from '../../../../etcd/auth.ts';
 import type { ConfigMap, KubeObject, Secret } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 
+/** The EtcdUsers of a cluster, with their accounts in etcd and the operator's notes. */
 export interface GrantFacts extends ListedUsers {
   readonly notes?: StoredGrants;
   /** Undefined while no EtcdUser has a password, or Kubernetes does not answer. */
@@ -17,6 +18,7 @@ export interface GrantFacts extends ListedUsers {
   readonly ending: readonly string[];
 }
 
+/** The EtcdUsers that name a cluster, and the namespaces that the list covers. */
 export interface ListedUsers {
   /** The oldest first. */
   readonly users: readonly AskingUser[];
@@ -26,6 +28,7 @@ export interface ListedUsers {
   readonly skipped?: readonly string[];
 }
 
+/** An EtcdUser, and the access that it requests. */
 export interface AskingUser {
   readonly uid: string;
   readonly namespace: string;
@@ -38,6 +41,7 @@ export interface AskingUser {
   readonly isDeleting?: true;
 }
 
+/** The role and the users of an account, as read from etcd. */
 export interface FoundAccount {
   /** When etcd answered; milliseconds since the epoch. */
   readonly at: number;
@@ -45,14 +49,17 @@ export interface FoundAccount {
   readonly entries: readonly AuthEntry[];
 }
 
+/** The UID of a Kubernetes object, and its owners. */
 export interface Owned {
   readonly uid: string;
   /** The UIDs of its owners. */
   readonly owners: readonly string[];
 }
 
+/** The notes about grants, with the identity of their ConfigMap. */
 export interface StoredGrants extends Grants, Owned {}
 
+/** The Secret with the seed from which the passwords of EtcdUsers are derived. */
 export interface Seed extends Owned {
   readonly isUsable: boolean;
 }

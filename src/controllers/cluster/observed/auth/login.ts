@@ -5,6 +5,7 @@ import type { Secret } from '../../../../kube/objects.ts';
 import { flawsOf } from '../../../../values/password.ts';
 import { passwordVersion, valueIn } from './auth.ts';
 
+/** The state of the Secret with the operator's own etcd password. */
 export interface LoginFacts {
   /** When the operator read the Secret; milliseconds since the epoch. */
   readonly at: number;

@@ -1,4 +1,4 @@
-// When no member has data: which moment of a history the cluster goes back to. Pure.
+// When no member has data: the recovery target in a history that the cluster is restored to. Pure.
 import type { Destination } from '../../../../crd/schema/destination.ts';
 import type { BootstrapStatus, EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../../../crd/schema/etcdsnapshot.ts';
@@ -8,8 +8,8 @@ import { isSameStore } from '../../../../crd/helpers/same-store.ts';
 import { milliseconds } from '../../../../values/time.ts';
 
 /**
- * A snapshot leads the agent to the history beside it. `best`: what the cluster would take without a history. `own`: all good snapshots of its
- * data, the newest first. Undefined if the history has nothing more than `best`.
+ * A restore to the newest point in time of the history. A snapshot leads the agent to the history beside it. `best`: what the cluster would take without a
+ * history. `own`: all good snapshots of its data, the newest first. Undefined if the history has nothing more than `best`.
  */
 export function newestMoment(
   best: EtcdSnapshot,
@@ -26,12 +26,16 @@ export function newestMoment(
 const isOlder = ({ status }: EtcdSnapshot, time = ''): boolean =>
   milliseconds(status?.startTime ?? '') < milliseconds(time);
 
+/** Whether the snapshot is in the same store and under the same prefix as the history. */
 function isBeside({ status }: EtcdSnapshot, history: Destination): boolean {
   const { destination } = status?.location ?? {};
   return destination !== undefined && isSameStore(destination, history) && destination.prefix === history.prefix;
 }
 
-/** The history that a cluster has started with can have gone on since then, with writes that this cluster never had. */
+/**
+ * The restore that created the cluster, with the target `Newest` pinned to the revision that it reached. The history that a cluster has started with can
+ * have gone on since then, with writes that this cluster never had.
+ */
 export function sameDataAgain({
   restore: first,
   reached,
@@ -45,7 +49,7 @@ export function sameDataAgain({
   return { ...restore, ...(location && { location }), target: 'Revision', revision: Number(reached.revision) };
 }
 
-/** A new cluster can do without the jump. One that has served has clients that watch. */
+/** Resets `revisionJump` of a point-in-time restore. A new cluster can do without the jump, but one that has served has clients that watch. */
 function withOwnJump(restore: Restore): Restore {
   const { revisionJump: _, ...rest } = restore;
   return isMoment(restore) ? rest : restore;

@@ -23,7 +23,7 @@ import { newestMoment, sameDataAgain } from './last-moment.ts';
 import type { Task } from '../operation.ts';
 import { troubleOf, type Trouble } from '../snapshots.ts';
 
-/** What the operator needs to create the Pod. Only until the first member starts. */
+/** What the operator needs to create the restore Pod. Only until the first member starts. */
 export interface RestoreSource {
   /** Absent if the operator does not know its own image. */
   readonly program?: Program;
@@ -43,9 +43,9 @@ export interface RestoreSource {
   readonly isLastResortOld?: true;
 }
 
-/** An EtcdSnapshot that is not complete, a schedule before its first snapshot, or EtcdSnapshots that are still coming back. */
+/** What a restore waits for: an incomplete EtcdSnapshot, a schedule before its first snapshot, or EtcdSnapshots that are still coming back from a backup. */
 export interface Awaited {
-  /** In words. */
+  /** Its description, for messages. */
   readonly object: string;
   /** The cluster that has to give the data. Absent if the store possibly has the data already. */
   readonly clusterName?: string;
@@ -68,6 +68,7 @@ export function restoreAsked(tasks: readonly Task[], cluster: EtcdCluster): Rest
     : { operation: first.operation, uid: first.uid, restore, createdAt: first.createdAt };
 }
 
+/** Where the snapshot to restore is, or why that is not known yet. */
 export type Source = Pick<RestoreSource, 'location' | 'awaited' | 'unclear'> & {
   /** The EtcdSnapshot that has the location. */
   readonly snapshot?: EtcdSnapshot;
@@ -78,6 +79,7 @@ function dataOf(snapshot: EtcdSnapshot | undefined): Source {
   return snapshot === undefined || location === undefined ? {} : { location, snapshot };
 }
 
+/** The location of a complete EtcdSnapshot, or the wait for an incomplete one. */
 export function sourceOfSnapshot(snapshot: EtcdSnapshot | undefined): Source {
   if (snapshot === undefined) return {};
   return snapshot.status?.result === 'Succeeded' ? dataOf(snapshot) : { awaited: awaitedOf(snapshot) };
@@ -90,7 +92,7 @@ function awaitedOf(snapshot: EtcdSnapshot): Awaited {
   return withoutUndefined({ object: `EtcdSnapshot ${metadata?.name ?? ''}`, clusterName, trouble });
 }
 
-/** `snapshots`: those of the schedule, which possibly does not exist. */
+/** The snapshot of a schedule to restore, or what to wait for. `snapshots`: those of the schedule, which possibly does not exist. */
 export function sourceOfSchedule(
   snapshots: readonly EtcdSnapshot[],
   schedule: EtcdSnapshotSchedule | undefined,
@@ -112,13 +114,14 @@ export function sourceOfSchedule(
 
 const comingBack = 'the return of the EtcdSnapshots from a backup';
 
+/** The wait for the first snapshot of a schedule. Empty if no run is scheduled. */
 function nextRunOf(schedule: EtcdSnapshotSchedule | undefined): Source {
   const isScheduled = schedule?.status?.conditions?.some(({ reason }) => reason === 'Scheduled') === true;
   const object = `the first snapshot of EtcdSnapshotSchedule ${schedule?.metadata?.name ?? ''}`;
   return isScheduled ? { awaited: { object, clusterName: schedule.spec.clusterName } } : {};
 }
 
-/** The newest good one of a schedule. */
+/** The newest restorable snapshot of a schedule. `unclear` instead if a snapshot of another etcd cluster has a higher revision. */
 export function newestGood(snapshots: readonly EtcdSnapshot[]): Source {
   const sorted = goodOnes(snapshots);
   const good = sorted.map(({ metadata: { name = '' } = {}, status = {} }) => {
@@ -134,8 +137,8 @@ export function newestGood(snapshots: readonly EtcdSnapshot[]): Source {
 }
 
 /**
- * For a restore without a choice of a person: the newest snapshot of this data that was read again after it was stored. Another one only if
- * there is none. At last the one that the cluster has started with. `history`: where the cluster stores its history, if it has one.
+ * Chooses what an automatic restore uses: the newest verified snapshot of this data, else the newest unverified one, else the one that the cluster started
+ * from. `history`: where the cluster stores its history, if it has one.
  */
 export function lastResort(
   snapshots: readonly EtcdSnapshot[],
@@ -151,11 +154,11 @@ export function lastResort(
   return newestMoment(best, own, status, history) ?? { source: 'Snapshot', snapshotName: best.metadata?.name ?? '' };
 }
 
-/** No snapshot of this very etcd cluster exists. After a recovery of quorum, the old PVC then has newer data. */
+/** Whether the snapshot to restore is not of this very etcd cluster. After a recovery of quorum, the old PVC then has newer data. */
 export const isOld = (snapshots: readonly EtcdSnapshot[], restore: Restore, { clusterID }: Continued): boolean =>
   !snapshots.some((each) => each.metadata?.name === restore.snapshotName && each.status?.clusterID === clusterID);
 
-/** It can need a key, so all details of that restore stay. */
+/** The restore that created the cluster, if it can be repeated. It can need a key, so all its details stay. */
 function originIn(good: readonly EtcdSnapshot[], { bootstrap }: Continued): Restore | 'None' {
   const { restoredSnapshot } = bootstrap ?? {};
   const restore = bootstrap && sameDataAgain(bootstrap);
@@ -166,6 +169,7 @@ function originIn(good: readonly EtcdSnapshot[], { bootstrap }: Continued): Rest
   return snapshotName === undefined ? 'None' : { ...details, source: 'Snapshot', snapshotName };
 }
 
+/** The fields of the status that say where the data of the cluster comes from. */
 type Continued = Partial<Pick<EtcdClusterStatus, 'clusterID' | 'recoveries' | 'bootstrap' | 'backup'>>;
 
 /** This etcd cluster, and those whose data it has continued after a loss of quorum. A restore brought other data. */
@@ -175,7 +179,7 @@ function clustersOf({ clusterID, recoveries = [] }: Continued): readonly string[
   return clusterID === undefined ? [] : [clusterID, ...continued];
 }
 
-/** The newest first. Without those of a corrupt cluster, and those whose data is possibly being deleted. */
+/** The succeeded snapshots, the newest first. Without those of a corrupt cluster, and those whose data is possibly being deleted. */
 function goodOnes(snapshots: readonly EtcdSnapshot[]): readonly EtcdSnapshot[] {
   const good = snapshots.filter(
     (snapshot) =>
@@ -227,7 +231,7 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
   const known = withoutUndefined({ ...identityOf(pod), node: pod.spec?.nodeName, ...sourceIn(good) });
   if (isRead(pod) || good.some((answer) => answer.isRestored === true)) return { ...known, state: 'done', message: '' };
   const failure = answers.find((answer) => !answer.ok);
-  // A Pod that ended without the word of the agent has restored nothing that counts.
+  // A Pod that ended without an answer of the agent has restored nothing that counts.
   const hasFailed = failure !== undefined || isOver(pod, stepsOf(pod));
   return withoutUndefined<RestorePodFacts>({
     ...known,
@@ -243,6 +247,7 @@ export function restorePodFacts(pod: Pod): RestorePodFacts {
 const lacksEtcdImage = (pod: Pod): true | undefined =>
   [copyContainer, 'prepare', 'restore'].some((name) => lacksImage(pod, name)) ? true : undefined;
 
+/** Whether the Pod has read the raft log of an old member. */
 const isRead = (pod: Pod): boolean => answerIn(stateOf(pod, readingStep).terminated?.message)?.ok === true;
 
 type Good = Extract<Answer, { readonly ok: true }>;
@@ -264,6 +269,7 @@ const identityOf = ({ metadata }: Pod): Pick<RestorePodFacts, 'uid' | 'deleting'
   createdAt: milliseconds(metadata?.creationTimestamp ?? ''),
 });
 
+/** When the last of our containers terminated; milliseconds since the epoch. */
 function endOf(pod: Pod): number | undefined {
   const ends = ours.flatMap((name) => stateOf(pod, name).terminated?.finishedAt ?? []);
   return ends.length === 0 ? undefined : Math.max(...ends.map(milliseconds));
@@ -277,7 +283,7 @@ function troubleOfPod(pod: Pod): string {
   return troubleOfContainers(pod);
 }
 
-/** If the etcd on the copy does not run, that is why the next container fails. */
+/** The problem of the first container that has one. The etcd on the cloned data comes first: if it does not run, that is why the next container fails. */
 function troubleOfContainers(pod: Pod): string {
   const [own] = [copyContainer, ...stepsOf(pod)].flatMap((name) => troubleOfOnce(pod, name, name) ?? []);
   const isAtWork = stepsOf(pod).some((name) => stateOf(pod, name).running !== undefined);

@@ -7,7 +7,7 @@ import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import { isStoredFor, restrictionsOf, violationOf } from '../../../../crd/helpers/destination-policy.ts';
 import type { SnapshotLocation } from '../../desired/restore-pod.ts';
 
-/** The way that has stored the data, then that of the cluster. Only the first has the ServiceAccount of that time. */
+/** The access paths to a snapshot: the destination that stored it, then that of the cluster. Only the first has the ServiceAccount of that time. */
 export function storedWays({ spec }: EtcdCluster, { status }: EtcdSnapshot): readonly SnapshotLocation[] {
   if (status?.location === undefined) return [];
   const { destination: known, manifest } = status.location;
@@ -15,7 +15,10 @@ export function storedWays({ spec }: EtcdCluster, { status }: EtcdSnapshot): rea
   return destination === undefined ? [status.location] : [status.location, { destination, manifest }];
 }
 
-/** With `restrictDestination`, a cluster reads the snapshot of another one only with its own destination and ServiceAccount. */
+/**
+ * The access paths that the cluster is allowed to use. With `restrictDestination`, a cluster reads the snapshot of another one only with its own
+ * destination and ServiceAccount.
+ */
 export function allowedWays(cluster: EtcdCluster, snapshot: EtcdSnapshot): readonly SnapshotLocation[] {
   const [ways, restrictions] = [storedWays(cluster, snapshot), restrictionsOf(cluster)];
   if (restrictions.length === 0 || isStoredFor(cluster.metadata?.name ?? '', snapshot)) return ways;

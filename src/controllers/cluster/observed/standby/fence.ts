@@ -3,10 +3,10 @@ import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import type { HistoryNote } from '../../../../crd/helpers/history-note.ts';
 import { notedSuccessor, successorIn, type Successor } from '../../../../crd/helpers/replacement.ts';
 
-/** The name is known only after the takeover. */
+/** The cluster that takes over from this one. The name is known only after the takeover. */
 export type Replacement = Pick<Successor, 'clusterID'> & Partial<Successor>;
 
-/** `unknown`: the alarm is raised, and etcd has not answered the question about roles. */
+/** The cluster that has fenced this one. `unknown`: the alarm is raised, and etcd has not answered the question about roles. */
 export type Fence = Replacement | 'unknown';
 
 interface Seen {
@@ -15,9 +15,10 @@ interface Seen {
   readonly history?: HistoryNote;
 }
 
-/** The history has it also after Git or a backup has brought the EtcdCluster back without its annotation. */
+/** The successor that the history records. It has it also after Git or a backup has brought the EtcdCluster back without its annotation. */
 export const storedSuccessor = ({ cluster, history }: Seen): Successor | undefined =>
   successorIn(history?.replacedBy, cluster.status?.clusterID);
 
+/** The cluster that replaces this one: from the annotation, else from the history, else from the fence in etcd. */
 export const replacementOf = (o: Seen): Replacement | undefined =>
   notedSuccessor(o.cluster) ?? storedSuccessor(o) ?? (o.fence === 'unknown' ? undefined : o.fence);

@@ -1,4 +1,4 @@
-// What the source of a copy has in Kubernetes: the Services of its clients, its Pods, and its EtcdCluster if it is one of ours. Pure.
+// What the source of a standby has in Kubernetes: the Services of its clients, its Pods, and its EtcdCluster if it is one of ours. Pure.
 import type { EtcdCluster } from '../../../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../../crd/kinds.ts';
 import { isPausedByAnnotation } from '../../../../crd/labels.ts';
@@ -6,6 +6,7 @@ import { notedSuccessor } from '../../../../crd/helpers/replacement.ts';
 import { condition, type ObjectMeta, type Pod, type Service } from '../../../../kube/objects.ts';
 import { withoutUndefined } from '../../../../values/without-undefined.ts';
 
+/** The Kubernetes objects of the etcd that a standby replicates. */
 export interface OldObjects {
   /** Those of `standby.services` that exist. */
   readonly services: readonly OldService[];
@@ -19,6 +20,7 @@ export interface OldObjects {
 
 export type Owner = NonNullable<ObjectMeta['ownerReferences']>[number];
 
+/** A Service through which clients reach the source. */
 export interface OldService {
   readonly name: string;
   readonly uid: string;
@@ -32,6 +34,7 @@ export interface OldService {
   readonly owners: readonly Owner[];
 }
 
+/** A Pod of the source. */
 export interface OldPod {
   readonly name: string;
   readonly uid: string;
@@ -46,6 +49,7 @@ export interface OldPod {
   readonly owner?: Owner;
 }
 
+/** The EtcdCluster of the source, if this operator manages it. */
 export interface OldCluster {
   readonly namespace: string;
   readonly name: string;
@@ -84,7 +88,7 @@ export function oldPod(pod: Pod, services: readonly OldService[]): OldPod {
   });
 }
 
-/** The PVC of an ephemeral volume goes with its Pod, and does not count. */
+/** Whether the Pod mounts a PVC. The PVC of an ephemeral volume goes with its Pod, and does not count. */
 const hasPVC = ({ spec }: Pod): boolean =>
   spec?.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim !== undefined) === true;
 

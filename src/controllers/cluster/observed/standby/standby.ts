@@ -1,4 +1,4 @@
-// A cluster with `spec.standby`: its phase, its feeder, and the notes on the PVCs of the copy. Pure.
+// A cluster with `spec.standby`: its phase, its feeder, and the notes on the PVCs of the standby. Pure.
 import type { FeederState } from '../../../../agent/protocol/feed-task.ts';
 import { agentContainer } from '../../../../agent/protocol/task.ts';
 import type { EtcdCluster, StandbyPhase } from '../../../../crd/schema/etcdcluster.ts';
@@ -13,6 +13,7 @@ import { isOver, waitOf, type Wait } from '../../../agent-pod/state.ts';
 import { stateOf } from '../container.ts';
 import type { Latch } from '../latch.ts';
 
+/** The phase of a standby, and the state of its feeder (the replication agent). */
 export interface StandbyFacts {
   readonly phase: StandbyPhase;
   /** The Pods of feeders, the highest number first. Only the first one counts. */
@@ -44,10 +45,11 @@ export interface FeederPod {
   readonly end?: string;
 }
 
+/** The hashes of the task and of the settings that a feeder Pod was made from, joined by a comma. */
 export const madeFrom = ({ metadata }: Pod): string =>
   [annotations.podHash, annotations.settingsHash].map((name) => metadata?.annotations?.[name]).join();
 
-/** The same source, Services and key. The image and the settings of the Pod can differ. */
+/** Whether the feeder has the wanted source, Services and key. The image and the settings of the Pod can differ. */
 export const hasSameTask = (pod: FeederPod, wanted: Pod): boolean =>
   pod.madeFrom.split(',')[0] === wanted.metadata?.annotations?.[annotations.podHash];
 
@@ -78,8 +80,8 @@ function endOf(pod: Pod): string {
 }
 
 /**
- * Git or a backup tool can bring an old spec or an old status back, so the PVCs have the last word. `latches`: of all PVCs of the cluster.
- * Without a record of first members, the PVCs are those of an earlier cluster.
+ * The phase of a standby. Git or a backup tool can bring an old spec or an old status back, so the PVCs override the status. `latches`: of all PVCs of the
+ * cluster. Without a record of first members, the PVCs are those of an earlier cluster.
  */
 export function standbyPhase({ status }: EtcdCluster, latches: readonly Latch[]): StandbyPhase {
   const phase = status?.standby?.phase ?? 'Copying';
@@ -88,7 +90,7 @@ export function standbyPhase({ status }: EtcdCluster, latches: readonly Latch[])
   return hasOwnData && phase !== 'TakingOver' ? 'TakenOver' : phase;
 }
 
-/** The source, and how far it was. */
+/** The cluster ID of the source, and the revision and term that it had reached. */
 export interface Extent {
   /** Hex. */
   readonly clusterID: string;
@@ -96,7 +98,7 @@ export interface Extent {
   readonly term: number;
 }
 
-/** The note `copyOf`. It has the revision of the base, and the last one when the copy begins again. */
+/** The note `copyOf` of a latch. It has the revision of the base, and the last one when the replication starts over. */
 export interface CopyOf extends Extent {
   /** The ID of the snapshot that the volume begins with. */
   readonly base: string;
