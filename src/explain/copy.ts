@@ -1,4 +1,4 @@
-// What only a copy has: the answer of its feeder, and what an edit does to members that no client uses. Pure.
+// Explains what only a standby has: the state of its feeder, and what an edit does to members that no client uses. Pure.
 import type { FeederState } from '../agent/protocol/feed-task.ts';
 import { namesOf } from '../controllers/cluster/assess/members.ts';
 import { differs } from '../controllers/cluster/assess/outdated.ts';
@@ -7,7 +7,7 @@ import { isPaused, specProblems } from '../controllers/cluster/assess/wanted.ts'
 import type { Observed } from '../controllers/cluster/observed/observed.ts';
 import { whySpecDiffers } from '../controllers/cluster/rules/standby/copy-members.ts';
 
-/** Empty where the plan says it all. */
+/** What an edit does to the members of a standby. Empty where the plan says it all. */
 export function forecastOfCopy(o: Observed): readonly string[] {
   const record = o.cluster.status?.bootstrap;
   if (isSwitching(o)) return ['A switch is at work. The edit reaches the members afterwards.'];

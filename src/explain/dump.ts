@@ -34,7 +34,7 @@ export class DumpError extends Error {
   }
 }
 
-/** Throws a DumpError. */
+/** Parses and validates a dump. Throws a DumpError. */
 export function readDump(text: string): Dump {
   const found = parsed(text);
   if (!isRecord(found) || !('format' in found)) throw new DumpError(`is no dump of a cluster. ${howToSave}`);

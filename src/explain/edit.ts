@@ -15,7 +15,7 @@ import { forecast, type Forecast } from './forecast.ts';
 import { explainRules } from './rules.ts';
 import { indented, table } from '../values/table.ts';
 
-/** `edited`: the object as the API server would store it. */
+/** Describes the changed fields, their effect on the members, and the operator's first step. `edited`: the object as the API server would store it. */
 export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): string {
   const o = withEdit(before, edited);
   const { namespace, name } = clusterName(o);
@@ -31,14 +31,14 @@ export function explainEdit({ observed: before }: Dump, edited: EtcdCluster): st
   return printableParagraphs(sections);
 }
 
-/** The next observation of the operator, if nothing else changes. */
+/** The observation after the edit, if nothing else changes. */
 export const withEdit = (o: Observed, { metadata, spec }: EtcdCluster): Observed => ({
   ...o,
   members: o.members.map((m) => withConnections(o, m)),
   cluster: { ...o.cluster, metadata, spec: withDefaults(spec) },
 });
 
-/** The operator reads connections only when a change needs them. Healthy members are connected to each other. */
+/** Assumes that healthy members are connected to each other: the operator reads connections only when a change needs them. */
 function withConnections(o: Observed, m: Member): Member {
   const { answer } = m;
   if (!answer.reachable || answer.activePeers !== undefined || !isHealthy(m)) return m;

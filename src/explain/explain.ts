@@ -31,7 +31,7 @@ export function explain({ operator, at, observed: o }: Dump): string {
   return printableParagraphs([title(o, operator, at), ...sections]);
 }
 
-/** Empty without lines. A fault of the operator in one section must not hide the others. */
+/** A heading with its lines, or empty without lines. Catches errors: a fault of the operator in one section must not hide the others. */
 function section(heading: string, made: () => readonly string[]): readonly string[] {
   try {
     const lines = made();
@@ -83,7 +83,7 @@ const conditionsOf = ({ conditions, membersReady, failuresTolerated }: EtcdClust
   `Members ready: ${membersReady ?? '-'}. Failures tolerated: ${String(failuresTolerated ?? 'unknown')}.`,
 ];
 
-/** The message of ReadyToSwitch has a line for each obstacle. */
+/** The table rows of a condition, one for each line of its message. That of ReadyToSwitch has a line for each obstacle. */
 const conditionRows = ({ type, status, reason, message }: Condition): string[][] =>
   message.split('\n').map((line, index) => (index === 0 ? [type, status, reason, line] : ['', '', '', line]));
 

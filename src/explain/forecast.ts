@@ -27,13 +27,13 @@ export interface Forecast {
   readonly notResized: string | undefined;
   /** New members replace these. */
   readonly replaced: readonly Member[];
-  /** The leader is last. */
+  /** These members restart, in this order. The leader is last. */
   readonly restarted: readonly Member[];
   /** How often a member restarts at most: etcd changes one minor version at a time, and TLS needs two steps. */
   readonly times: number;
 }
 
-/** Undefined where the plan says it all: no change reaches a member. */
+/** Predicts what the spec still does to the members. Undefined where the plan says it all: no change reaches a member. */
 export function forecast(o: Observed): Forecast | undefined {
   if (specProblems(o).length > 0 || isPaused(o) || isHibernated(o) || !o.membership.known) return undefined;
   const growing = o.members.filter((m) => grows(o, m));
@@ -54,7 +54,7 @@ export function forecast(o: Observed): Forecast | undefined {
 const grows = (o: Observed, m: Member): boolean =>
   m.claim !== undefined && isTooSmall(o.cluster.spec, m.claim) && whyCannotGrow(o, m) === undefined;
 
-/** A larger volume can have a larger quota, which needs a new Pod. */
+/** The observation after the volumes have grown. A larger volume can have a larger quota, which needs a new Pod. */
 function withGrownVolumes(o: Observed, growing: readonly Member[]): Observed {
   const size = wholeQuantity(o.cluster.spec.storage.size) ?? 0;
   const members = o.members.map((m) =>
@@ -78,7 +78,7 @@ function stepsOfTLS(o: Observed, m: Member): number {
   );
 }
 
-/** A restart would be an outage, lose data in memory, or keep the wrong volume. */
+/** Whether a new member replaces this one, because a restart would be an outage, lose data in memory, or keep the wrong volume. */
 const isReplaced = (o: Observed, m: Member): boolean =>
   whyMoved(o, m) !== undefined ||
   (isInMemory(o, m) && needsNewPod(o, m, nextVersionOf(o, m) ?? '')) ||

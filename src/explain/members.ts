@@ -45,7 +45,7 @@ const inCluster = (o: Observed, m: Member, { role }: Partial<MemberStatus> = {})
   isHealthy(m) ? 'yes' : 'no',
 ];
 
-/** The operator asks no member of a copy, and the feeder leads. */
+/** The cells id, role, leader and healthy of a standby member. The operator asks no such member, and the feeder leads. */
 const inCopy = ({ id = '-', role, healthy }: Partial<MemberStatus> = {}): string[] => [
   id,
   role ?? 'of an earlier copy',
@@ -77,7 +77,7 @@ function claimOf({ claim, claimGone }: Member): string {
 const ticketOf = ({ ticket }: Member): string =>
   ticket === undefined ? 'none' : ticket.voided ? 'voided' : (ticket.data[ticketKeys.state] ?? 'empty');
 
-/** Which notes the PVC has. The dump has their values. */
+/** Which fields of the latch the PVC has. The dump has their values. */
 function notesOf({ claimUID, clusterID, memberID, started, version, removed }: Latch): string {
   const parts = [
     ...(claimUID === undefined ? [] : ['place']),

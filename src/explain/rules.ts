@@ -69,7 +69,7 @@ function sentenceOf(rule: Rule, o: Observed, plan: Plan, asked: ReadonlyMap<stri
     : `not asked: ${whyNotAsked(rule, asked)}; alone it ${words(answer)}`;
 }
 
-/** Another act goes first if this one was refused, or if it can wait while anything is refused. */
+/** Describes the answer of a rule that the plan asked. Another act goes first if this one was refused, or if it can wait while anything is refused. */
 function answerInPlan(answer: Answer, o: Observed, plan: Plan): string {
   if (answer?.kind !== 'act' || answer.reason === plan.reason) return words(answer);
   const refused = answer.reason === o.refused?.plan ? `The last attempt was refused: ${o.refused.message}. ` : '';

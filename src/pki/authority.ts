@@ -1,4 +1,4 @@
-// A CA changes one step at a time: members first trust the next CA, then it issues certificates, and later they forget the former one. Pure.
+// CA rotation, one step at a time: members first trust the next CA, then it issues certificates, and later they drop the former one. Pure.
 // Danger avoided: members whose certificates come from a CA that other members do not trust. They refuse each other.
 import type { CertificateFacts } from './certificate.ts';
 
@@ -29,16 +29,16 @@ export interface Situation {
 /** `Prepare`: create the next CA. `Switch`: the next CA issues certificates now. `Forget`: no longer trust the former CAs. */
 export type AuthorityStep = 'Prepare' | 'Switch' | 'Forget';
 
-/** Certificates begin this long before they are created: the clocks of nodes differ. */
+/** Certificates are valid from this long before they are created: the clocks of nodes differ. */
 export const earlierMs = 300_000;
 
 const yearMs = 365 * 24 * 3_600_000;
 
-/** Certificates that a CA issues are much shorter than this. */
+/** The lifetime of a CA. The certificates that it issues have a much shorter one. */
 export const authorityMs = 10 * yearMs;
 const replacedBeforeMs = 2 * yearMs;
 
-/** Undefined: the CAs stay. */
+/** The next step of the CA rotation. Undefined: the CAs stay. */
 export function nextStep(authority: Authority, situation: Situation): AuthorityStep | undefined {
   const { now, isAsked, isFormerInUse } = situation;
   const { issuer, next, former, formerUntil = 0 } = authority;
@@ -48,7 +48,7 @@ export function nextStep(authority: Authority, situation: Situation): AuthorityS
   return former.length > 0 && now >= formerUntil && !isFormerInUse ? 'Forget' : undefined;
 }
 
-/** The CA is to be replaced. */
+/** Whether the CA expires so soon that it must be replaced. */
 export const isEnding = ({ endsAt }: CertificateFacts, now: number): boolean => now >= endsAt - replacedBeforeMs;
 
 const isTrusted = ({ digest }: CertificateFacts, { trusted, isNextKnown }: Situation): boolean =>

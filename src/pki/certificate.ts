@@ -1,4 +1,4 @@
-// What a certificate says. Keys never get into these facts, so the facts can be logged and shown.
+// Reads the facts of certificates. Keys never get into these facts, so the facts can be logged and shown.
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { canonicalName } from '../values/server-name.ts';
 import { isIssuedBy, whyNotForServers } from './chain.ts';
@@ -26,7 +26,7 @@ export interface CertificateFacts {
 /** The first certificate of the text: a chain begins with the leaf. Undefined if the text has no certificate. */
 export const certificateFacts = (pem: string): CertificateFacts | undefined => certificatesIn(pem)[0];
 
-/** All certificates of a bundle. Undefined parts, such as comments, are left out. */
+/** The facts of all certificates of a PEM bundle. Other parts, such as comments, are left out. */
 export const certificatesIn = (pem: string): readonly CertificateFacts[] => blocksIn(pem).flatMap(factsOf);
 
 /** The certificates of a bundle, one text each. */
@@ -37,7 +37,7 @@ export const blocksIn = (pem: string): readonly string[] =>
 export const isFor = (certificate: string, name: string): boolean =>
   parsed(certificate)?.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined;
 
-/** As it is, without the escapes of `subject`. Undefined if the certificate has none. */
+/** The common name, without the escapes of `subject`. Undefined if the certificate has none. */
 export function commonNameIn(certificate: string): string | undefined {
   const name: unknown = parsed(certificate)?.toLegacyObject().subject.CN;
   return typeof name === 'string' ? name : undefined;
@@ -49,7 +49,7 @@ export function isFrom(certificate: string, authority: string): boolean {
   return leaf !== undefined && issuer !== undefined && isIssuedBy(leaf, issuer);
 }
 
-/** The pair in the form that `issue.ts` needs. Undefined if it is no root CA, has another type of key, or is one that etcd refuses. */
+/** Normalizes a CA's pair to the form that `issue.ts` needs. Undefined if it is no root CA, has another type of key, or is one that etcd refuses. */
 export function authorityIn({ certificate, key }: KeyPair): KeyPair | undefined {
   const found = new X509Certificate(certificate);
   const { asymmetricKeyDetails } = found.publicKey;
@@ -90,7 +90,7 @@ function parsed(block: string): X509Certificate | undefined {
   }
 }
 
-/** Node writes them as `DNS:a, IP Address:10.0.0.1`. */
+/** Parses subject alternative names, which Node writes as `DNS:a, IP Address:10.0.0.1`. */
 const namesIn = (text: string): readonly string[] =>
   text
     .split(', ')

@@ -1,5 +1,5 @@
-// The way from the certificate of a server to a CA that clients trust. Both Go and OpenSSL must accept each link. The CA need not be a root:
-// cert-manager often gives only the CA that issues. Pure.
+// Builds and validates chains from the certificate of a server to a CA that clients trust. Both Go and OpenSSL must accept each link. The CA need not be a
+// root: cert-manager often gives only the CA that issues. Pure.
 import type { X509Certificate } from 'node:crypto';
 import { rfc3339 } from '../values/time.ts';
 import { identifierOf, partsOf, type Element } from './der.ts';
@@ -9,9 +9,9 @@ import { nameOf } from './unreadable.ts';
 /** Begins with the certificate of the server. Each certificate was issued by the next one. */
 export type Chain = readonly X509Certificate[];
 
-/** No CA has so many levels. */
+/** A limit on the length of a chain. No real CA has so many levels. */
 const longest = 8;
-/** CAs that have all signed each other would give more chains than the operator has time for. */
+/** A limit on the search: CAs that have all signed each other would give more chains than the operator has time for. */
 const mostChains = 64;
 
 /** All chains that begin with the leaf, the shorter ones first, wherever they end. */
@@ -36,7 +36,7 @@ export const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate
 export const isValidAt = ({ validFrom, validTo }: X509Certificate, now: number): boolean =>
   Date.parse(validFrom) <= now && now < Date.parse(validTo);
 
-/** Undefined: clients that trust the last certificate accept the first. */
+/** Why clients would reject the chain. Undefined: clients that trust the last certificate accept the first. */
 export function whyRefused(chain: Chain, now: number): string | undefined {
   return chain.flatMap((certificate, level) => {
     const below = chain.slice(0, level);
@@ -58,7 +58,7 @@ function whyNotNow({ validFrom, validTo }: X509Certificate, now: number): string
 /** RSA with PSS, SHA-256, SHA-384 or SHA-512. ECDSA with these three hashes. Ed25519. */
 const signatures = /^(?:1\.2\.840\.113549\.1\.1\.1[0-3]|1\.2\.840\.10045\.4\.3\.[2-4]|1\.3\.101\.112)$/;
 
-/** Nobody checks the signature of a CA that they trust. */
+/** Why the key or the signature is unacceptable. Nobody checks the signature of a CA that they trust. */
 function whyWeak(certificate: X509Certificate, isSignatureChecked: boolean): string | undefined {
   const why = whyNoKey(certificate);
   if (why !== undefined) return `has ${why}. Use RSA with 2048 to 8192 bits, P-256, P-384, P-521 or Ed25519`;
@@ -81,7 +81,9 @@ const hashOfLength: Readonly<Record<string, string>> = {
   '40': '2.16.840.1.101.3.4.2.3',
 };
 
-/** Go wants one hash for the message and the mask, and a salt of its length. OpenSSL before 3.1 takes the longest salt by default. */
+/**
+ * Whether Go accepts these RSA-PSS parameters: one hash for message and mask, and a salt of its length. OpenSSL before 3.1 takes the longest salt by default.
+ */
 function isUsualPSS(parameters: Element | undefined): boolean {
   const [hash, mask, salt] = [0xa0, 0xa1, 0xa2].map(
     (field) => partsOf(partsOf(parameters).find(({ tag }) => tag === field))[0],
@@ -99,10 +101,13 @@ function whyNoKey({ publicKey }: X509Certificate): string | undefined {
   return ['prime256v1', 'secp384r1', 'secp521r1', 'ed25519'].includes(kind) ? undefined : `a key of type ${kind}`;
 }
 
-/** Besides those that this file reads: lists of revocations, policies, and extended key usages. */
+/** The extensions that may be critical: those that this file reads, revocation lists, policies, and extended key usages. */
 const understood = [...Object.values(extensionIDs), ...[31, 32, 33, 36, 37, 54].map((n) => `2.5.29.${String(n)}`)];
 
-/** A certificate without any extended key usage is for everything. Those of a CA limit all below it. */
+/**
+ * Why the extended key usage or an unknown critical extension rules out server use. A certificate without any extended key usage is for everything. Those of a
+ * CA limit all below it.
+ */
 export function whyNotForServers(certificate: X509Certificate): string | undefined {
   const usages: readonly string[] | undefined = certificate.keyUsage;
   if (usages !== undefined && !usages.includes('1.3.6.1.5.5.7.3.1')) return 'is not for servers (extended key usage)';
@@ -139,7 +144,7 @@ function levelsBelow(issuer: X509Certificate): number {
   return content?.length === 1 ? content.readUInt8(0) : Infinity;
 }
 
-/** Go knows constraints for mail addresses, DNS names, URIs and IP addresses. CAs of Windows often have more. */
+/** Why Go refuses the name constraints. It knows those for mail addresses, DNS names, URIs and IP addresses. CAs of Windows often have more. */
 function whyUnknownConstraint(certificate: X509Certificate): string | undefined {
   const found = fieldsOf(certificate).extensions.find(({ id }) => id === extensionIDs.nameConstraints);
   const tags = partsOf(found?.value)
@@ -150,7 +155,7 @@ function whyUnknownConstraint(certificate: X509Certificate): string | undefined 
     : undefined;
 }
 
-/** One name outside of the name constraints spoils the certificate for all its names. */
+/** Which name of the leaf violates the CA's name constraints. One such name invalidates the certificate for all its names. */
 function whyOutside(issuer: X509Certificate, [leaf]: Chain): string | undefined {
   const lists = partsOf(extensionIn(issuer, 'nameConstraints'));
   const listed = (list: number, { tag }: Element) =>

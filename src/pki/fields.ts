@@ -55,9 +55,9 @@ function extensionOf(element: Element): Extension {
   return { id: identifierOf(parts[0]), isCritical, value: partsOf(parts.at(-1))[0] };
 }
 
-/** Undefined if the certificate lacks the extension. */
+/** The value of an extension. Undefined if the certificate lacks it. */
 export const extensionIn = (certificate: X509Certificate, name: keyof typeof extensionIDs): Element | undefined =>
   fieldsOf(certificate).extensions.find(({ id }) => id === extensionIDs[name])?.value;
 
-/** The tags of two kinds of names. */
+/** The DER tags of two kinds of subject alternative names. */
 export const [dnsName, ipAddress] = [0x82, 0x87];

@@ -1,8 +1,8 @@
-// Certificates and keys in files as people make them. OpenSSL forgives more than Go, so only what was parsed here goes on to members and
-// clients, and never the bytes of the file. Pure.
+// Parses certificates and keys from user-supplied files. OpenSSL forgives more than Go, so only what was parsed here goes on to members and clients, and never
+// the bytes of the file. Pure.
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto';
 
-/** What the file has. Or why it is of no use, in words that follow the name of the file. */
+/** The parsed content of a file, or why it is unusable, as a message that follows the name of the file. */
 export type Read<T> = { readonly found: T } | { readonly why: string };
 
 export function readCertificates(file: Buffer): Read<readonly X509Certificate[]> {
@@ -22,7 +22,7 @@ export function readCertificates(file: Buffer): Read<readonly X509Certificate[]>
 /** The identifier with which PKCS#7 begins. Windows gives such a block the label CERTIFICATE. */
 const signedData = Buffer.from('06092a864886f70d010702', 'hex');
 
-/** Certificates in a form that Go does not read, and the tool that converts it. */
+/** The message for certificates in a format that Go does not read, with the tool that converts it. Undefined for other files. */
 export function otherFormat(file: Buffer): string | undefined {
   const blocks = blocksOf(textOf(file));
   if (/^(?:feedfeed|cececece)$/.test(file.toString('hex', 0, 4)))
@@ -44,7 +44,7 @@ export function readKey(file: Buffer): Read<KeyObject> {
   return { why: isDamaged ? 'has a key that is damaged or cut off' : whyNot('private key', file) };
 }
 
-/** As PKCS#8. Go knows curves only by their names, and a JSON Web Key has no other way to say them. */
+/** Exports a key as PKCS#8 PEM. Go knows curves only by name, so an EC key goes through a JSON Web Key, which has no other way to say them. */
 export function pemOfKey(key: KeyObject): string {
   const named =
     key.asymmetricKeyType === 'ec' ? createPrivateKey({ key: key.export({ format: 'jwk' }), format: 'jwk' }) : key;
@@ -55,8 +55,8 @@ export const pemOf = (certificates: readonly X509Certificate[]): string =>
   [...new Set(certificates.map((each) => each.toString()))].join('');
 
 /**
- * Each certificate with the line breaks that it has in the file, if Go reads it so. Members restart when the text of their CAs changes, also
- * if the CAs are the same.
+ * The certificates as PEM, each with the line breaks that it has in the file, if Go reads it so. Members restart when the text of their CAs changes, also if
+ * the CAs are the same.
  */
 export function pemAsGiven(certificates: readonly X509Certificate[], file: Buffer): string {
   const readable = /-----BEGIN CERTIFICATE-----[ \t]*\r?\n([\w+/= \t\r\n]+)\n-----END CERTIFICATE-----/g;
@@ -69,7 +69,7 @@ export function pemAsGiven(certificates: readonly X509Certificate[], file: Buffe
   return certificates.map((each) => `${textFor(each)}\n`).join('');
 }
 
-/** Windows writes UTF-16, and JSON in a shell leaves `\n` as two characters. */
+/** Decodes a PEM file leniently: Windows writes UTF-16, and JSON in a shell leaves `\n` as two characters. */
 export function textOf(file: Buffer): string {
   // Certificates are ASCII, so each other byte of UTF-16 is zero.
   return file
@@ -84,7 +84,7 @@ const blocksOf = (text: string): readonly { readonly label: string; readonly bod
     body,
   }));
 
-/** Node skips what is not base64. A character in the place of another one would then move all that follows. */
+/** Decodes base64, or gives no bytes for invalid text. Node skips invalid characters, which would move all that follows. */
 function bytesOf(body: string): Buffer {
   const base64 = body.replaceAll(/\s/g, '');
   return Buffer.from(/^[A-Za-z0-9+/]+={0,2}$/.test(base64) ? base64 : '', 'base64');

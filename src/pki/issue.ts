@@ -20,7 +20,7 @@ export interface LeafRequest extends Lifetime {
 /** Small, fast, and known to every version of etcd. */
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
-/** Each CA needs its own name: a certificate names its issuer, and so shows which CA it needs. */
+/** Issues a self-signed CA. Each CA needs its own name: a certificate names its issuer, and so shows which CA it needs. */
 export async function issueAuthority(commonName: string, { startsAt, endsAt }: Lifetime): Promise<KeyPair> {
   const x509 = await import('./x509.ts');
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
@@ -64,11 +64,14 @@ export async function issueLeaf(authority: KeyPair, request: LeafRequest): Promi
   return pairOf(certificate.toString('pem'), keys.privateKey);
 }
 
-/** The library reads quotes, backslashes and `#` in a plain text as syntax: the user `"root"` would get a certificate for root. */
+/**
+ * The subject, with the name as a literal string. In a plain text the library reads quotes, backslashes and `#` as syntax: the user `"root"` would get a
+ * certificate for root.
+ */
 const subjectOf = (commonName: string | undefined): X509.JsonNameParams =>
   commonName === undefined ? [{ O: ['etcd-operator'] }] : [{ CN: [{ utf8String: commonName }] }];
 
-/** A member is a server and a client: it connects to its peers, and its JSON gateway connects to itself. */
+/** The extended key usages and alternative names. A member is a server and a client: it connects to its peers, and its JSON gateway connects to itself. */
 function usagesAndNames(x509: typeof X509, names: readonly string[]): readonly X509.Extension[] {
   const { clientAuth, serverAuth } = x509.ExtendedKeyUsage;
   if (names.length === 0) return [new x509.ExtendedKeyUsageExtension([clientAuth])];
@@ -80,7 +83,7 @@ function usagesAndNames(x509: typeof X509, names: readonly string[]): readonly X
   ];
 }
 
-/** A list of refused certificates, in the binary form. `refused`: their serial numbers, in hexadecimal. */
+/** Issues a CRL in DER. `refused`: the serial numbers of the revoked certificates, in hexadecimal. */
 export async function issueRevocationList(
   authority: KeyPair,
   now: number,

@@ -14,7 +14,7 @@ export interface WantedLeaf {
 
 export type Renewal = 'Missing' | 'NewIssuer' | 'NewNames' | 'EndsSoon' | 'NotValidYet';
 
-/** Undefined: the certificate stays. */
+/** Why the certificate must be issued again. Undefined: it stays. */
 export function renewalOf(leaf: CertificateFacts | undefined, wanted: WantedLeaf, now: number): Renewal | undefined {
   if (leaf === undefined) return 'Missing';
   if (leaf.issuer !== wanted.issuer) return 'NewIssuer';
@@ -24,6 +24,9 @@ export function renewalOf(leaf: CertificateFacts | undefined, wanted: WantedLeaf
   return now < leaf.startsAt ? 'NotValidYet' : undefined;
 }
 
-/** Issuers renew a certificate earlier than this. Some certificates are valid for less than a week. */
+/**
+ * Whether the issuer should have renewed the certificate: less than a week, and less than a tenth of its lifetime, is left. Some are valid for less than a
+ * week.
+ */
 export const isOverdue = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
   endsAt - now < Math.min(weekMs, (endsAt - startsAt) / 10);

@@ -1,4 +1,4 @@
-// Revocation lists in files as people make them. etcd reads one list, and refuses all clients if it cannot. Pure.
+// Parses user-supplied certificate revocation lists (CRLs). etcd reads one list, and refuses all clients if it cannot. Pure.
 import { bytesOfElement, elementsIn, partsOf, type Element } from './der.ts';
 import { textOf } from './files.ts';
 
@@ -12,7 +12,7 @@ export async function readRevocationLists(file: Buffer): Promise<Buffer | undefi
   return readable.includes(false) ? undefined : withEntriesOf(first, more);
 }
 
-/** etcd 3.6 and later need version 2 of the format, and `openssl ca` writes version 1 by default. */
+/** Whether each etcd version reads this CRL. 3.6 and later need version 2 of the format, and `openssl ca` writes version 1 by default. */
 async function isReadable(list: Buffer): Promise<boolean> {
   // The library is large, so it is loaded at the first use.
   const { X509Crl } = await import('./x509.ts');
@@ -25,7 +25,7 @@ async function isReadable(list: Buffer): Promise<boolean> {
 }
 
 const sequence = 0x30;
-/** The version, the algorithm and the issuer come first. The only sequence after them has the entries. */
+/** Whether this field of a CRL has the entries: it is the only sequence after the version, the algorithm and the issuer. */
 const isEntries = ({ tag }: Element, index: number): boolean => index > 2 && tag === sequence;
 const isExtensions = ({ tag }: Element): boolean => tag === 0xa0;
 
@@ -36,7 +36,10 @@ const sequenceOf = (parts: readonly Element[]): Element => ({
   content: Buffer.concat(parts.map(bytesOfElement)),
 });
 
-/** The signature then no longer fits. etcd looks only at serial numbers: test/contract/etcd/etcd-tls.test.ts shows that. */
+/**
+ * Adds the entries of the other lists to the first. Its signature then no longer fits, but etcd looks only at serial numbers:
+ * test/contract/etcd/etcd-tls.test.ts shows that.
+ */
 function withEntriesOf(list: Buffer, others: readonly Buffer[]): Buffer {
   const more = others.flatMap(entriesOf);
   if (more.length === 0) return list;

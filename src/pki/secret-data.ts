@@ -10,7 +10,7 @@ export const decode = (data: SecretData, field: string): string => fileIn(data, 
 export const encode = (values: Readonly<Record<string, string>>): Record<string, string> =>
   Object.fromEntries(Object.entries(values).map(([field, value]) => [field, Buffer.from(value).toString('base64')]));
 
-/** `next`: of a CA that does not issue certificates yet. Undefined if the certificate or its key is missing. */
+/** The key pair `tls` or `next` of a Secret. `next`: of a CA that does not issue certificates yet. Undefined if the certificate or its key is missing. */
 export function pairIn(data: SecretData, which: 'tls' | 'next'): KeyPair | undefined {
   const pair = { certificate: decode(data, `${which}.crt`), key: decode(data, `${which}.key`) };
   return belongsTogether(pair) ? pair : undefined;

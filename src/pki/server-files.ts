@@ -17,7 +17,7 @@ export interface Demands {
   readonly known: string;
 }
 
-/** The result is PEM. `why` names the file. */
+/** Validates the three files, and returns them as normalized PEM. `why` names the file. */
 export function readServerFiles(files: ServerFiles<Buffer>, demands: Demands): Read<ServerFiles<string>> {
   const given = readReadable(files['tls.crt']);
   if ('why' in given) return { why: `tls.crt ${given.why}` };
@@ -35,7 +35,7 @@ export function readServerFiles(files: ServerFiles<Buffer>, demands: Demands): R
   return { found: { 'tls.crt': pemOf(shown), 'tls.key': pemOfKey(key.found), 'ca.crt': pemOf(anchors) } };
 }
 
-/** Certificates that Go reads, too. */
+/** Parses certificates, and rejects those that Go cannot read. */
 export function readReadable(file: Buffer): Read<readonly X509Certificate[]> {
   const read = readCertificates(file);
   const why = 'why' in read ? undefined : whyUnreadable(read.found);
@@ -77,7 +77,7 @@ function trustedChain(
   return { why: why ?? `ca.crt ${isAlone ? 'has no CA' : 'lacks the CA of tls.crt'}. ${advice}` };
 }
 
-/** ACME gives no `ca.crt`. Clients then trust a root that is known, or else the highest CA in `tls.crt`. */
+/** The candidate chains without a `ca.crt`, as with ACME. Clients then trust a root that is known, or else the highest CA in `tls.crt`. */
 function withoutAuthorities(leaf: X509Certificate, given: readonly X509Certificate[], known: string): readonly Chain[] {
   if (given.length === 1) return isIssuedBy(leaf, leaf) ? [[leaf]] : [];
   const roots = [...certificatesOf(known), ...publicRoots()];
@@ -90,7 +90,7 @@ let parsedRoots: readonly X509Certificate[] | undefined;
 const publicRoots = (): readonly X509Certificate[] =>
   (parsedRoots ??= rootCertificates.map((pem) => new X509Certificate(pem)));
 
-/** The same CA has issued both, and both come with the same CAs. So a client that accepts the former `tls.crt` needs no other CA. */
+/** Whether the same CA has issued both, and both come with the same CAs. Then a client that accepts the former `tls.crt` needs no other CA. */
 export function isRenewalOf(former: string, files: ServerFiles<string>): boolean {
   const [before, ...betweenBefore] = certificatesOf(former);
   const [leaf, ...between] = certificatesOf(files['tls.crt']);

@@ -1,5 +1,5 @@
-// What OpenSSL reads, and Go does not. etcd and most of its clients are written in Go, and one such certificate spoils its whole file for them.
-// test/contract/etcd/etcd-given.test.ts holds this against etcd. Pure.
+// Finds certificates that OpenSSL reads and Go does not. etcd and most of its clients are written in Go, and one such certificate makes its whole file unusable
+// for them. test/contract/etcd/etcd-given.test.ts checks this against etcd. Pure.
 import type { X509Certificate } from 'node:crypto';
 import { partsOf } from './der.ts';
 import { dnsName, extensionIn, fieldsOf, ipAddress, type Fields } from './fields.ts';
@@ -13,7 +13,7 @@ export function nameOf({ subject }: { readonly subject: string | undefined }): s
 /** P-224, P-256, P-384 and P-521. */
 const curves = ['1.3.132.0.33', '1.2.840.10045.3.1.7', '1.3.132.0.34', '1.3.132.0.35'];
 
-/** The identifiers of the subject's key, of the issuer's key, and where the issuer is found. */
+/** Extensions that must not be critical: the identifiers of the subject's key and of the issuer's key, and where the issuer is found. */
 const neverCritical = ['2.5.29.14', '2.5.29.35', '1.3.6.1.5.5.7.1.1'];
 
 const isElliptic = ({ publicKey }: X509Certificate): boolean => publicKey.asymmetricKeyType === 'ec';
@@ -32,7 +32,7 @@ const faults: readonly (readonly [string, (fields: Fields, certificate: X509Cert
   ['has a malformed alternative name', (_, c) => partsOf(extensionIn(c, 'names')).some(isMalformed)],
 ];
 
-/** Undefined: Go reads them all. The words follow the name of the file. */
+/** Why Go cannot read one of the certificates, as a message that follows the name of the file. Undefined: it reads them all. */
 export function whyUnreadable(certificates: readonly X509Certificate[]): string | undefined {
   return certificates.flatMap((certificate) => {
     const fields = fieldsOf(certificate);

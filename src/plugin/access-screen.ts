@@ -45,7 +45,7 @@ export function accessScreen(cluster: EtcdCluster, seen: SeenUsers): string {
   return printableParagraphs(parts);
 }
 
-/** For a reader who cannot see the cluster. */
+/** The table of EtcdUsers, for a reader who cannot see the cluster. */
 export const ownUsersScreen = (users: readonly EtcdUser[]): string =>
   printableParagraphs([
     tableOf(users.map((user) => ({ ...ofUser(user), why: troubleOf(user) ?? delegatedKeysOf(user) }))),
@@ -136,7 +136,7 @@ function ofUser(user: EtcdUser, cluster?: EtcdCluster): Row {
 const askedKeys = ({ spec }: EtcdUser): readonly string[] =>
   spec.permissions?.map(keysOf) ?? ['ReadWrite all delegated keys'];
 
-/** An EtcdUser that the notes have, and the list has not. */
+/** The row of an EtcdUser that the cluster's grants have, but the list has not. */
 function ofNote(grant: Grant, cluster: EtcdCluster, { users, scope }: SeenUsers): readonly Row[] {
   if (grant.taken !== undefined || users.some(({ metadata }) => metadata?.uid === grant.uid)) return [];
   const isGone = scope === 'everywhere' || (scope === 'here' && grant.namespace === cluster.metadata?.namespace);

@@ -1,4 +1,4 @@
-// What a command is, and what it gets.
+// The interface of a plugin command, and helpers that commands share.
 import type { parseArgs, ParseArgsOptionDescriptor } from 'node:util';
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { etcdClusters, etcdUsers, group } from '../crd/kinds.ts';
@@ -10,7 +10,7 @@ export interface Command {
   /** What follows the name of the command. Words in brackets are optional. */
   readonly usage: string;
   readonly does: string;
-  /** The lowest and the highest number of words. */
+  /** The minimum and maximum number of positional arguments. */
   readonly words: readonly [number, number];
   readonly options?: Readonly<Record<string, Option>>;
   /** Resolves to the exit code. Default: 0. */
@@ -23,7 +23,7 @@ export interface Option extends ParseArgsOptionDescriptor {
 
 export interface Call {
   readonly kubectl: Kubectl;
-  /** What follows the name of the command, without options. */
+  /** The positional arguments after the name of the command. */
   readonly words: readonly string[];
   readonly options: ReturnType<typeof parseArgs>['values'];
   /** Writes to standard output, and escapes control characters. Line breaks stay: untrusted text goes through `printableLines` first. */
@@ -32,11 +32,11 @@ export interface Call {
   readonly warn: (text: string) => void;
 }
 
-/** With the group, because other operators also have a kind EtcdCluster. */
+/** The resource name for kubectl. With the group, because other operators also have a kind EtcdCluster. */
 export const clusterKind = `${etcdClusters.plural}.${group}`;
 export const userKind = `${etcdUsers.plural}.${group}`;
 
-/** The cluster that the first word names. */
+/** Gets the cluster that the first argument names. */
 export async function clusterOf({ kubectl, words: [word = ''] }: Call): Promise<EtcdCluster> {
   const name = nameArgument(word);
   const found = await kubectl.read(['get', clusterKind, name, '--ignore-not-found', '--output=json']);
@@ -49,7 +49,7 @@ export async function clusterOf({ kubectl, words: [word = ''] }: Call): Promise<
   );
 }
 
-/** Without a word, the only cluster of the namespace. */
+/** Gets the named cluster, or without an argument the only cluster of the namespace. */
 export async function namedOrOnlyCluster(call: Call): Promise<EtcdCluster> {
   if (call.words.length > 0) return clusterOf(call);
   const { items } = await call.kubectl.json<{ items: readonly EtcdCluster[] }>(['get', clusterKind]);
@@ -63,11 +63,11 @@ export async function namedOrOnlyCluster(call: Call): Promise<EtcdCluster> {
 
 export const keyOf = ({ metadata }: EtcdCluster): string => `${metadata?.namespace ?? ''}/${metadata?.name ?? ''}`;
 
-/** A command of this plugin for this cluster. A copy of it works from each namespace. */
+/** The command line of this plugin for this cluster. It names the namespace, so it works from anywhere. */
 export const commandFor = ({ metadata }: EtcdCluster, command: string): string =>
   `kubectl etcdc ${command} ${metadata?.name ?? ''} -n ${metadata?.namespace ?? ''}`;
 
-/** The last line of a command that gives work to the operator. */
+/** Prints how to resume a paused cluster: the last line of a command that gives work to the operator. */
 export function sayIfPaused({ say }: Call, cluster: EtcdCluster): void {
   if (cluster.spec.paused || isPausedByAnnotation(cluster))
     say(`${keyOf(cluster)} is paused. The operator begins only after: ${commandFor(cluster, 'resume')}\n`);

@@ -23,7 +23,7 @@ import { Complaint, nameArgument, type Kubectl } from './kubectl.ts';
 import { askOperator, operatorsSeen } from './operator.ts';
 import { silence } from './screen.ts';
 
-/** etcdctl finds its certificates in the container of a member. */
+/** Runs etcdctl in the container of a member, where it finds its certificates. */
 const ctl: Command = {
   usage: 'NAME -- ARGUMENTS',
   does: 'Runs etcdctl in a healthy member, with the right certificates',
@@ -47,7 +47,7 @@ const ctl: Command = {
   },
 };
 
-/** The leader, because `move-leader` works only there. Without quorum, any member: `snapshot save` still works. */
+/** The member to run etcdctl in: the leader, because `move-leader` works only there. Without quorum, any member: `snapshot save` still works. */
 function bestMember(cluster: EtcdCluster, pods: readonly string[]): MemberStatus {
   const running = (cluster.status?.members ?? []).filter(({ name }) => pods.includes(name));
   const [best] = running.toSorted((a, b) => rankOf(a) - rankOf(b));
@@ -73,7 +73,7 @@ const explainCommand: Command = {
   run: async (call) => call.say(await askOperator(call.kubectl, '/explain', keyOf(await clusterOf(call)))),
 };
 
-/** Kubernetes checks the file, and the rules of the operator answer for the result. */
+/** Previews an edit: Kubernetes dry-runs the file, and the rules of the operator are evaluated on the result. */
 const planCommand: Command = {
   usage: 'FILE',
   does: 'Shows what a changed EtcdCluster would do. Applies nothing',
@@ -127,7 +127,7 @@ const resume: Command = {
 const annotate = ({ kubectl, words: [name = ''] }: Call, annotation: string): Promise<EtcdCluster> =>
   kubectl.json(['annotate', '--overwrite', clusterKind, nameArgument(name), annotation]);
 
-/** A command that gives work to the operator says if no operator is there to do it. */
+/** Wraps a command that gives work to the operator, so that it says if no operator is there to do it. */
 const givesWork = (command: Command): Command => ({
   ...command,
   async run(call) {
@@ -137,7 +137,7 @@ const givesWork = (command: Command): Command => ({
   },
 });
 
-/** Says nothing if the user is not allowed to read Leases. */
+/** Prints a warning if no operator runs. Prints nothing if the user is not allowed to read Leases. */
 async function sayIfNoOperator({ kubectl, say }: Call): Promise<void> {
   const operators = await operatorsSeen(kubectl, []);
   if (operators === undefined) return;
@@ -146,7 +146,7 @@ async function sayIfNoOperator({ kubectl, say }: Call): Promise<void> {
   if (silent !== undefined) say(`Nothing happens until an operator runs: ${silent}\n`);
 }
 
-/** In the order of the help. */
+/** All commands, in the order of the help. */
 export const commands: Readonly<Partial<Record<string, Command>>> = {
   status,
   connect,

@@ -1,4 +1,4 @@
-// Whether the history of a cluster has a moment, as far as the status tells. The agent of the restore has the last word. Pure.
+// Whether the history of a cluster covers a recovery target, as far as the status tells. The agent of the restore makes the final check. Pure.
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import { historyNoteMs } from '../crd/helpers/history-note.ts';
 import { durationMs } from '../values/duration.ts';
@@ -9,7 +9,7 @@ import { local, type Clock, type Moment } from './moment.ts';
 export const hasNoHistory = (cluster: EtcdCluster): string =>
   `${keyOf(cluster)} has no history. To get one from now on, set spec.backup.history. For older data, restore an EtcdSnapshot.`;
 
-/** Undefined if nothing speaks against the moment. The status has no revisions. */
+/** Why the history does not cover the recovery target. Undefined if nothing speaks against it. The status has no revisions. */
 export function whyNotCovered(cluster: EtcdCluster, moment: Moment, clock: Clock): string | undefined {
   if (cluster.spec.backup?.history === undefined) return hasNoHistory(cluster);
   const tooNew = moment.target === 'Time' ? whyNewerVersion(cluster, moment.time) : undefined;
@@ -41,7 +41,10 @@ const whyTooNew = (cluster: EtcdCluster, time: number, until: string, clock: Clo
     ? `The history ends earlier. ${nearest([until], clock)}`
     : undefined;
 
-/** `until` is written once a minute, and the recorder of a quiet cluster stores once a minute. */
+/**
+ * Whether the history still grows: `until` is recent, and no interruption is open. `until` is written once a minute, and the recorder of a quiet cluster stores
+ * once a minute.
+ */
 export function goesOn({ spec, status }: EtcdCluster, now: number): boolean {
   const { until = '', interruptions = [] } = status?.backup ?? {};
   const mostMs = 2 * historyNoteMs + durationMs(spec.backup?.history?.interval ?? '') + clockSlackMs;

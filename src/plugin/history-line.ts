@@ -1,4 +1,4 @@
-// To which moments a cluster can be restored, in one line. Pure.
+// The recovery window of a cluster, in one line. Pure.
 import type { BackupStatus } from '../crd/schema/history.ts';
 
 export function historyLine({ from, until, interruptions = [] }: BackupStatus): string {

@@ -1,4 +1,4 @@
-// To which moments a cluster can be restored, on one screen. Pure.
+// The points in time to which a cluster can be restored, on one screen. Pure.
 import type { EtcdCluster } from '../crd/schema/etcdcluster.ts';
 import type { BackupStatus } from '../crd/schema/history.ts';
 import { listedSpans } from '../crd/helpers/listed-spans.ts';
@@ -22,7 +22,7 @@ export function historyScreen(cluster: EtcdCluster, clock: Clock): string {
   return printableParagraphs(parts);
 }
 
-/** A young history does not reach ten minutes back. */
+/** An example command that restores the data of ten minutes ago, or of the beginning of a younger history. */
 function exampleOf(cluster: EtcdCluster, from: number, clock: Clock): string {
   const at = clock.now - from < 600_000 ? local(from, clock) : '10 minutes ago';
   return `To restore a copy: ${commandFor(cluster, 'restore')} NEW --at '${at}'`;

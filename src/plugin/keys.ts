@@ -1,4 +1,4 @@
-// The keys of a permission, in words. Pure.
+// Formats a permission: its access and its keys. Pure.
 import type { Permission } from '../crd/helpers/access.ts';
 import { quoted } from '../values/sentence.ts';
 

@@ -10,7 +10,7 @@ import { printable } from '../values/printable.ts';
 import { quoted } from '../values/sentence.ts';
 import { writeError } from './terminal.ts';
 
-/** Ends the command with a sentence for the user. */
+/** An expected error: ends the command with a message for the user. */
 export class Complaint extends Error {
   override readonly name = 'Complaint';
   /** `lines`: one line, or several. A line break inside of a line is escaped. */
@@ -19,7 +19,7 @@ export class Complaint extends Error {
   }
 }
 
-/** The name of an object as an argument of kubectl. Throws a Complaint for other text, which kubectl could read as an option or as another kind. */
+/** The name of an object as an argument of kubectl. Throws a CliError for other text, which kubectl could read as an option or as another kind. */
 export function nameArgument(name: string): string {
   if (isObjectName(name)) return name;
   throw new Complaint(
@@ -53,7 +53,7 @@ export class Kubectl {
     this.#place = place;
   }
 
-  /** The output. Rejects with KubectlFailed. */
+  /** Runs kubectl, and resolves to its output. Rejects with KubectlError. */
   async read(args: readonly string[], { input, quiet, withoutObjects }: ReadOptions = {}): Promise<string> {
     const child = this.#start(args, [input === undefined ? 'inherit' : 'pipe', 'pipe', quiet ? 'ignore' : 'pipe']);
     child.stdin?.end(input);
@@ -65,7 +65,7 @@ export class Kubectl {
     return output;
   }
 
-  /** Undefined if kubectl fails, mostly for lack of a right. kubectl says nothing then. */
+  /** Like `read`, but silent and undefined if kubectl fails, mostly for lack of a permission. */
   ifAllowed(args: readonly string[]): Promise<string | undefined> {
     return this.read(args, { quiet: true }).catch((error: unknown) => {
       if (error instanceof KubectlFailed) return undefined;
@@ -77,7 +77,7 @@ export class Kubectl {
     return JSON.parse(await this.read([...args, '--output=json'], options));
   }
 
-  /** Line by line, while kubectl runs. Rejects with KubectlFailed. The end of the loop ends kubectl. */
+  /** Yields the output line by line, while kubectl runs. Rejects with KubectlError. The end of the loop ends kubectl. */
   async *lines(args: readonly string[]): AsyncGenerator<string> {
     const child = this.#start(args, ['inherit', 'pipe', 'pipe']);
     const ended = exitCode(child);
@@ -100,7 +100,7 @@ export class Kubectl {
   }
 }
 
-/** Only a line feed ends a line. `readline` also splits at U+000D and U+2028, with which one container could forge a log line of another. */
+/** Splits a stream at line feeds only. `readline` also splits at U+000D and U+2028, with which one container could forge a log line of another. */
 async function* linesOf(stream: Readable): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of stream.setEncoding('utf8')) {
@@ -111,7 +111,7 @@ async function* linesOf(stream: Readable): AsyncGenerator<string> {
   if (rest !== '') yield rest;
 }
 
-/** Errors can quote objects. Does not wait for the end of a line, because a credential plugin can ask the user there. */
+/** Relays kubectl's errors escaped, because they can quote objects. Does not wait for the end of a line, because a credential plugin can ask the user there. */
 async function relay(errors: Readable): Promise<void> {
   for await (const chunk of errors.setEncoding('utf8')) writeError(String(chunk));
 }
@@ -122,7 +122,7 @@ async function relayWithoutObjects(errors: Readable): Promise<void> {
   for await (const line of linesOf(errors)) writeError(`${line.replace(wholeObject, '')}\n`);
 }
 
-/** A browser that a credential plugin has started keeps standard error open after kubectl has ended. */
+/** How long to wait for standard error after kubectl has ended: a browser that a credential plugin has started keeps it open. */
 const lastErrorsMs = 1_000;
 
 async function exitCode(child: ChildProcess, relayErrors = relay): Promise<number> {

@@ -14,7 +14,9 @@ async function main(args: readonly string[]): Promise<number> {
   return 0;
 }
 
-/** kubectl has already said why it failed. The message of an unexpected error can quote an object, so Node must not print it. */
+/**
+ * Prints the error, unless kubectl already has, and returns the exit code. The message of an unexpected error can quote an object, so Node must not print it.
+ */
 function exitCodeOf(error: unknown): number {
   if (error instanceof KubectlFailed) return error.code;
   const isExpected = error instanceof Complaint;

@@ -1,5 +1,5 @@
-// A moment as people type it after `--at`, and as the plugin shows it. Pure.
-// Danger avoided: a guess. A text with two meanings, or with a word that we do not know, restores another moment than the one that was meant.
+// Parses the recovery target that people type after `--at`, and formats it. Pure.
+// Danger avoided: a guess. A text with two meanings, or with a word that we do not know, restores another point in time than the one that was meant.
 import { durationMs } from '../values/duration.ts';
 import { offsetsIn, rfc3339 } from '../values/time.ts';
 import { Complaint } from './kubectl.ts';
@@ -23,7 +23,7 @@ export const localZone: Zone = (at) => -new Date(at).getTimezoneOffset() * 60_00
 
 const dayMs = 86_400_000;
 
-/** Throws a Complaint. */
+/** Parses the value of `--at`. Throws a CliError for unknown text, or a time in the future. */
 export function momentIn(typed: string, clock: Clock): Moment {
   const text = typed.trim().replaceAll(/\s+/g, ' ');
   if (/^(newest|latest|now)$/i.test(text)) return { target: 'Newest' };
@@ -41,7 +41,7 @@ export function momentIn(typed: string, clock: Clock): Moment {
   );
 }
 
-/** Without quotes, the shell splits `--at 3:15 pm`: the time is another one, and `pm` is the name of a new cluster. Throws a Complaint then. */
+/** Throws a CliError if the shell has split an unquoted `--at 3:15 pm`: the time would be another one, and `pm` the name of a new cluster. */
 export function refuseUnquoted(at: string, words: readonly string[], clock: Clock): void {
   const joined = words.map((_, first) => [at, ...words.slice(first)].join(' '));
   // The name of a cluster can look like that of a zone, which changes nothing behind an offset.
@@ -114,7 +114,7 @@ function timeOfDay(text: string, clock: Clock): number | undefined {
 const isWhole = ({ minute, half, before, after }: Parts): boolean =>
   (minute ?? half) !== undefined && (before === undefined || after === undefined);
 
-/** Undefined if the text has none. Abbreviations such as IST or CST stand for several zones, so `form` has none of them. */
+/** The zone in the text. Undefined if it has none. Abbreviations such as IST or CST stand for several zones, so `dateTimeRegex` has none of them. */
 function zoneOf({ offset, name }: Parts): Zone | undefined {
   const written = offset ?? name;
   if (written === undefined) return undefined;
@@ -123,7 +123,7 @@ function zoneOf({ offset, name }: Parts): Zone | undefined {
   throw new Complaint(`--at does not know the time zone ${written}. Write UTC, +01:00, or a name like Europe/Berlin.`);
 }
 
-/** This and `wall` count as if the clock on the wall showed UTC. NaN for a day that does not exist. */
+/** The start of the day in wall-clock time, which counts as if the local clock showed UTC. NaN for a day that does not exist. */
 function midnightOf(day: string, wallNow: number): number {
   if (/^[a-z]/i.test(day)) return (Math.floor(wallNow / dayMs) - (/^y/i.test(day) ? 1 : 0)) * dayMs;
   const date = day.replaceAll('/', '-').replaceAll(/\b\d\b/g, '0$&');
@@ -143,7 +143,7 @@ function hourOf(hour: number, half: string | undefined): number {
   return hour >= 1 && hour <= 12 ? (hour % 12) + (/p/i.test(half) ? 12 : 0) : Number.NaN;
 }
 
-/** When the clocks change, they skip an hour, or show it twice. */
+/** Converts wall-clock time to the real time. Throws a CliError for an hour that daylight saving skips, or shows twice. */
 function onlyTimeOf(wall: number, zone: Zone): number {
   const offsets = new Set([zone(wall - dayMs), zone(wall + dayMs)]);
   const times = [...offsets].map((offset) => wall - offset).filter((time) => time + zone(time) === wall);
@@ -160,7 +160,7 @@ export const exactly = (time: number): string => new Date(time).toISOString().re
 
 const onWall = (wall: number): string => exactly(wall).replace('T', ' ').replace('Z', '');
 
-/** In a form that `--at` takes. */
+/** Formats a time in the local zone, in a form that `--at` takes. */
 export function local(time: number, { zone }: Pick<Clock, 'zone'>): string {
   const offset = zone(time);
   const name = offset === 0 ? 'UTC' : `${offset < 0 ? '-' : '+'}${exactly(Math.abs(offset)).slice(11, 16)}`;

@@ -40,7 +40,7 @@ export async function replicaOf(kubectl: Kubectl, namespace: string) {
   );
 }
 
-/** `namespace/name`. Everybody with `edit` rights in a namespace can write its Lease, so the holder can be any text. */
+/** Whether the holder is a valid `namespace/name`. Everybody with `edit` rights in a namespace can write its Lease, so it can be any text. */
 const isLeaseKey = (holder: string): boolean => /^[^/]+\/[^/]+$/.test(holder) && holder.split('/').every(isObjectName);
 
 const invalidHolder = ({ metadata }: Lease, holder: string): Complaint =>
@@ -73,17 +73,17 @@ function holderOf({ metadata, spec }: Lease): string {
 
 const renewedAt = ({ spec }: Lease): number => Date.parse(spec?.renewTime ?? '');
 
-/** The last sign of life of an operator. */
+/** The last heartbeat of an operator. */
 export interface Sign {
   /** Milliseconds since the epoch. */
   readonly at: number;
-  /** After this time without another sign, no operator works. In milliseconds. */
+  /** After this time without another heartbeat, no operator works. In milliseconds. */
   readonly patienceMs: number;
 }
 
-/** Each replica renews their Lease every few seconds. Another replica takes over after 15 s, and clocks differ. */
+/** When the replicas' Lease counts as abandoned. Each replica renews it every few seconds. Another replica takes over after 15 s, and clocks differ. */
 const leaderPatienceMs = 45_000;
-/** The Lease in a namespace is renewed with passes over clusters. It lasts longer where a replica has many namespaces. */
+/** When the Lease in a namespace counts as abandoned. It is renewed with reconciles of clusters, and lasts longer where a replica has many namespaces. */
 const namespacePatienceMs = ({ spec }: Lease): number => 2_000 * Math.max(60, spec?.leaseDurationSeconds ?? 0);
 
 /**

@@ -2,7 +2,7 @@
 import { jsonIn } from '../values/json.ts';
 import { isRecord } from '../values/same.ts';
 
-/** Only what changes when something happens. Undefined for another line, such as that of a crash. */
+/** Formats a state line, with only what changes when something happens. Undefined for another line, such as that of a crash. */
 export function stateInWords(said: string): string | undefined {
   const line = jsonIn(said);
   const state = isRecord(line) ? line['history'] : undefined;

@@ -7,7 +7,7 @@ import { table } from '../values/table.ts';
 import { operatorVersion } from '../version.ts';
 import { writeError } from './terminal.ts';
 
-/** kubectl has the same options, and gets them as they are. */
+/** The options that are passed on to kubectl as they are. */
 const ofKubectl: Readonly<Record<string, Option>> = {
   namespace: { type: 'string', short: 'n', does: 'the namespace. Default: as kubectl' },
   context: { type: 'string', does: 'the context of the kubeconfig. Default: as kubectl' },
@@ -15,7 +15,7 @@ const ofKubectl: Readonly<Record<string, Option>> = {
   as: { type: 'string', does: 'the user or ServiceAccount of Kubernetes to act as. Default: you' },
 };
 
-/** Resolves to the exit code. */
+/** Runs a command line. Resolves to the exit code. */
 export async function run(args: readonly string[], say: (text: string) => void): Promise<number> {
   const [name = 'help', ...rest] = args;
   const command = commands[name];
@@ -36,7 +36,7 @@ export async function run(args: readonly string[], say: (text: string) => void):
   return (await command.run({ kubectl: new Kubectl(place), words, options: values, say, warn: writeError })) ?? 0;
 }
 
-/** For a first word that is no command. */
+/** The output for a first argument that is no command. Throws a CliError unless it asks for help or the version. */
 function answerTo(word: string): string {
   if (word === '--version') return `kubectl-etcdc ${operatorVersion}\n`;
   if (['help', '--help', '-h'].includes(word)) return overview();

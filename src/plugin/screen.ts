@@ -14,7 +14,7 @@ import { age, wrapped } from './words.ts';
 export interface Seen {
   /** Milliseconds since the epoch. */
   readonly now: number;
-  /** Of the operator in the namespace. `never`: no operator works there. Absent: the user is not allowed to know. */
+  /** The operator's last heartbeat in the namespace. `never`: no operator works there. Absent: the user is not allowed to know. */
   readonly operator?: Sign | 'never' | undefined;
   /** Gives a text a colour, where the terminal has colours. */
   readonly paint?: Paint;
@@ -132,7 +132,7 @@ function facts({ phase, size = 0, ...status }: EtcdClusterStatus, now: number): 
 const part = <T>(value: T | undefined, inWords: (value: T) => string): readonly string[] =>
   value === undefined ? [] : [inWords(value)];
 
-/** Undefined while an operator works in the namespace, and if the user is not allowed to know. */
+/** The message that no operator works in the namespace. Undefined while one does, and if the user is not allowed to know. */
 export function silence({ now, operator }: Seen): string | undefined {
   if (operator === 'never') return 'no operator works here.';
   if (operator === undefined || now - operator.at <= operator.patienceMs) return undefined;
@@ -148,7 +148,7 @@ const alsoOf = (status: EtcdClusterStatus): readonly string[] =>
 const backupTroubles = ({ conditions = [] }: EtcdClusterStatus): readonly Condition[] =>
   conditions.filter(({ type, status }) => type === 'BackedUp' && status === 'False');
 
-/** The plan has no action for backups, and they often need a person. */
+/** The YOU line if there is no action. The plan has none for backups, and they often need a person. */
 const lastWord = (status: EtcdClusterStatus): string =>
   backupTroubles(status).length === 0 ? 'Nothing to do.' : 'If the backups stay behind, fix what ALSO names.';
 
@@ -159,7 +159,7 @@ function nextOf({ plan }: EtcdClusterStatus, now: number): readonly string[] {
   return [next === '' ? `The wait ends in ${age(until)}.` : `${next} (in ${age(until)})`];
 }
 
-/** If the operator needs a person and says no command, the table of reasons has the advice. */
+/** What the user must do. If the operator needs a person and says no command, the table of reasons has the advice. */
 function actionsOf(cluster: EtcdCluster): readonly string[] {
   const { plan } = cluster.status ?? {};
   const all = [plan, ...(plan?.also ?? [])].flatMap((each) => shorter(cluster, each?.reason) ?? each?.action ?? []);
@@ -168,7 +168,7 @@ function actionsOf(cluster: EtcdCluster): readonly string[] {
   return [...(isSilent && isReason(plan.reason) ? [reasons[plan.reason].action] : said), ...nextOnWay(cluster)];
 }
 
-/** The status says a long command, which also works without the plugin. */
+/** A short plugin command in place of the long one in the status, which also works without the plugin. */
 const shorter = (cluster: EtcdCluster, reason = ''): string | undefined =>
   reason === 'Paused' && isPausedByAnnotation(cluster)
     ? `To continue, run \`${commandFor(cluster, 'resume')}\`.`

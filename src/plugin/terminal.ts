@@ -15,7 +15,7 @@ export const writeOutput = (text: string): void => void process.stdout.write(esc
 
 export const writeError = (text: string): void => void process.stderr.write(escaped(text));
 
-/** `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */
+/** Colours a text. `styleText` gives no colours where the terminal has none, or where NO_COLOR is set. */
 export const paint: Paint = (colour, text) =>
   styleText(colour, printableText(text), { stream: process.stdout }).replaceAll(esc, ownEsc);
 

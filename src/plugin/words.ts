@@ -15,7 +15,7 @@ export function age(ms: number): string {
   return `${String(Math.floor(seconds / size))}${unit}`;
 }
 
-/** Lines of at most this many characters. A command between backticks stays on one line, so that it can be copied. Control characters are escaped. */
+/** Wraps text to `width` characters. A command between backticks stays on one line, so that it can be copied. Control characters are escaped. */
 export function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of (text.match(/(?:`[^`]*`|\S)+/g) ?? []).map(printable)) {

@@ -9,7 +9,10 @@ export const yamlComment = (lines: readonly string[]): string =>
 /** A double-quoted scalar on one line. */
 export const yamlString = (text: string): string => escaped(JSON.stringify(text));
 
-/** Has the same data in YAML 1.1 and 1.2. A string has quotes only if it needs them. YAML limits a key to 1024 characters with its escapes. */
+/**
+ * Serializes an object so that YAML 1.1 and 1.2 read the same data. A string has quotes only if it needs them. YAML limits a key to 1024 characters with its
+ * escapes.
+ */
 export function yamlDocument(object: object): string {
   const document = new Document(object, {
     aliasDuplicateObjects: false,
@@ -25,17 +28,17 @@ export function yamlDocument(object: object): string {
   return document.toString({ doubleQuotedAsJSON: true }).split('\n').map(escaped).join('\n');
 }
 
-/** The tag for merge keys would write the string `<<` without quotes. */
+/** Removes the tag for merge keys, which would write the string `<<` without quotes. */
 const withoutMerge = (tags: Tags): Tags => tags.filter((tag) => typeof tag === 'string' || !tag.tag.endsWith(':merge'));
 
 const special = /[\p{C}\p{Zl}\p{Zp}]/gu;
 
-/** kubectl reads more forms as numbers than either version of YAML, such as `0X1F` and `0o1_7`. */
+/** Whether a string must be quoted. kubectl reads more forms as numbers than either version of YAML, such as `0X1F` and `0o1_7`. */
 const needsQuotes = (text: string): boolean =>
   text === '<<' ||
   text.search(special) >= 0 ||
   /^[-+]?(0[box][\da-f]+|\d*\.?\d*(e[-+]?\d+)?)$/i.test(text.replaceAll('_', ''));
 
-/** Only valid inside of double quotes. */
+/** Writes unprintable characters as `\U` escapes. Only valid inside of double quotes. */
 const escaped = (text: string): string =>
   text.replaceAll(special, (character) => `\\U${(character.codePointAt(0) ?? 0).toString(16).padStart(8, '0')}`);

@@ -1,20 +1,21 @@
-// Whether this replica is able to work. If not, and others are, they get its shares of the namespaces.
+// Whether this replica is able to work. If not, and others are, they get its shards of the namespaces.
 
 export interface Fitness {
-  /** Milliseconds that only increase. */
+  /** Monotonic time in milliseconds. */
   readonly now: number;
   readonly isWatching: boolean;
-  /** A pass hangs. */
+  /** A reconcile hangs. */
   readonly isStuck: boolean;
   /** The replica renews the Lease, so the API server answers. */
   readonly isInTouch: boolean;
 }
 
-/** Watches break whenever an API server restarts, and open again within 10 s. */
+/** How long watches may be down. They break whenever an API server restarts, and open again within 10 s. */
 const patienceMs = 30_000;
 
+/** Returns a stateful check: the replica can work unless a reconcile hangs, or its watches stay down while the API server answers. */
 export function ability(): (fitness: Fitness) => boolean {
-  /** Undefined: this replica has never watched. */
+  /** When the watches last worked, or the API server was unreachable. Undefined: this replica has never watched. */
   let excusedAt: number | undefined;
   return ({ now, isWatching, isStuck, isInTouch }) => {
     if (isWatching || (!isInTouch && excusedAt !== undefined)) excusedAt = now;

@@ -29,7 +29,7 @@ function membersByRole({ members = [] }: EtcdClusterStatus): Series {
   );
 }
 
-/** The newest of each reason: also steps that are shorter than the time between two scrapes. */
+/** The newest start time of each plan reason. This also shows steps that are shorter than the time between two scrapes. */
 function planStarts({ plan, history = [] }: EtcdClusterStatus): Series {
   const oldestFirst = [...history, plan].flatMap((each) => each ?? []).sort(bySince);
   const newest = new Map(oldestFirst.map((each) => [`${each.kind} ${each.reason}`, each]));
@@ -167,7 +167,7 @@ export function clusterGauges(registers: Registry[]) {
   return {
     /** Sets the gauges of one cluster (`namespace/name`). Without a status: removes them. */
     set: (key: string, status: EtcdClusterStatus | undefined): void => {
-      // Most passes find nothing new.
+      // Most reconciles find nothing new.
       if (same(status, shown.get(key))) return;
       if (status === undefined) shown.delete(key);
       else shown.set(key, status);
@@ -177,7 +177,7 @@ export function clusterGauges(registers: Registry[]) {
   };
 }
 
-/** Each new status replaces all series of the cluster. */
+/** A gauge with series for each cluster. Each new status replaces all series of the cluster. */
 function ofClusters({ name, help, labels, of }: Metric, registers: Registry[]) {
   const labelNames = ['namespace', 'name', ...labels];
   const gauge = new Gauge<string>({ name: `etcd_operator_cluster_${name}`, help, labelNames, registers });

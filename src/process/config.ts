@@ -97,7 +97,7 @@ ${table(rows).join('\n')}
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** `args`: without the program. `environment`: has POD_NAME and POD_NAMESPACE. Throws a ConfigError. */
+/** Parses flags and environment. `args`: without the program. `environment`: has POD_NAME and POD_NAMESPACE. Throws a ConfigError. */
 export function readConfig(
   args: readonly string[],
   environment: Environment,
@@ -183,6 +183,6 @@ function readResolvConf(): string {
   }
 }
 
-/** The resolv.conf of a Pod has the line `search <namespace>.svc.<domain> svc.<domain> <domain>`. */
+/** The cluster domain from the resolv.conf of a Pod, which has the line `search <namespace>.svc.<domain> svc.<domain> <domain>`. */
 export const searchedDomain = (resolvConf: string): string | undefined =>
   /^search\s.*?\ssvc\.(\S+)/m.exec(resolvConf)?.[1];

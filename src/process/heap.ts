@@ -3,10 +3,13 @@ import { totalmem } from 'node:os';
 import v8 from 'node:v8';
 import { MiB } from '../values/size-of.ts';
 
-/** The image starts Node with it. */
+/** The small young generation with which the image starts Node. */
 const smallYoung = '--max-semi-space-size=2';
 
-/** By the memory limit that has room for them. Most objects of a pass then end before V8 moves them, also while many passes run. */
+/**
+ * Larger young generations, by the memory limit that has room for them. Most objects of a reconcile then die before V8 moves them, also while many reconciles
+ * run.
+ */
 const youngSizes = [
   // The memory saver would shrink it, again and again.
   { fromBytes: 1024 * MiB, flags: ['--min-semi-space-size=16', '--max-semi-space-size=16'] },
@@ -22,22 +25,22 @@ export function flagsWithin(limitBytes: number, flags: readonly string[]): reado
 /** In bytes: the limit of the container, or else the memory of the machine. */
 export const memoryLimit = (): number => Math.min(process.constrainedMemory() || Infinity, totalmem());
 
-/** An agent has a memory limit of its own. */
+/** The flags of Node for an agent: with the small young generation, because an agent has a memory limit of its own. */
 export function flagsOfAgents(flags: readonly string[]): readonly string[] {
   const isLarge = (flag: string): boolean => youngSizes.some((young) => young.flags.includes(flag));
   return [...new Set(flags.map((flag) => (isLarge(flag) ? smallYoung : flag)))];
 }
 
-/** About 600 clusters. */
+/** The heap size from which the memory saver is on: about 600 clusters. */
 const largeHeapBytes = 200e6;
 
 const lookMs = 10_000;
 
-/** The memory saver moves objects together, and gives the empty pages back. In a small heap, that costs much CPU for little. */
+/** The V8 flag that turns the memory saver on or off. It compacts objects, and gives the empty pages back. In a small heap, that costs much CPU for little. */
 export const modeOf = (heapBytes: number): string =>
   heapBytes < largeHeapBytes ? '--no-memory-saver-mode' : '--memory-saver-mode';
 
-/** Call this first. V8 reads the size of the young generation only at its start, so this can replace the process by a new one. */
+/** Tunes V8 to the memory limit. Call this first: V8 reads the size of the young generation only at its start, so this can replace the process by a new one. */
 export function fitHeap(): void {
   const { execPath, execArgv, argv } = process;
   const flags = flagsWithin(process.constrainedMemory(), execArgv);

@@ -12,7 +12,7 @@ export interface Release {
 
 const nameKey = 'meta.helm.sh/release-name';
 
-/** Not a CRD of another release, nor one that kubectl or Argo CD has applied. */
+/** Whether the CRD is from our chart and has no release yet. Not a CRD of another release, nor one that kubectl or Argo CD has applied. */
 const awaitsRelease = ({ labels = {}, annotations = {} }: ObjectMeta): boolean =>
   labels['helm.sh/chart'] === 'etcd-operator-crds' && annotations[nameKey] === undefined;
 

@@ -1,7 +1,7 @@
 // The history of each cluster as metrics. They are more exact than the status, which is written once a minute.
 import { Gauge, type Registry } from 'prom-client';
 
-/** Times are milliseconds since the epoch. */
+/** The values behind the history metrics of one cluster. Times are milliseconds since the epoch. */
 export interface HistoryFigures {
   readonly delayMs?: number;
   readonly intervalMs: number;

@@ -18,7 +18,7 @@ export function checkPage(check: Check): Page {
   return { status: trouble === undefined ? 200 : 503, type: 'text/plain', body: `${trouble ?? 'ok'}\n` };
 }
 
-/** Resolves when the server listens. Throws a ConfigError if the port is in use. */
+/** Starts an HTTP server, and resolves when it listens. Throws a ConfigError if the port is in use. */
 export function serve({ host, port }: Address, pages: Pages): Promise<Server> {
   const server = createServer((request, response) => {
     // Not with `new URL`: it throws for the path `//`, and the error would end the operator.

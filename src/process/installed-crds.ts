@@ -71,9 +71,9 @@ export class InstalledCRDs {
   }
 }
 
-/** People often apply CRDs and operator together, in any order. */
+/** Short, because people often apply CRDs and operator together, in any order. */
 const againMs = 2_000;
 
-/** Without force, Kubernetes refuses the change of a CRD that another tool has installed. */
+/** How to install the CRDs. Without force, Kubernetes refuses the change of a CRD that another tool has installed. */
 const advice = (folder = 'manifests/crd'): string =>
   `This replica does no work until you apply the CRDs of this version: \`kubectl apply --server-side --force-conflicts -k ${folder}\`, or \`helm upgrade\` with crds.enabled.`;

@@ -15,7 +15,7 @@ export const createLog = (level: string): Logger =>
 
 const againMs = 60_000;
 
-/** For errors that return every few seconds: true for the first, for each new text of this kind, and again after a minute. */
+/** Returns whether to log an error that recurs every few seconds: true for the first, for each new text of this kind, and again after a minute. */
 export function onceUntilItChanges(clock: Clock): (kind: string, words: string) => boolean {
   const said = new Map<string, { readonly words: string; readonly at: number }>();
   return (kind, words) => {
@@ -27,6 +27,6 @@ export function onceUntilItChanges(clock: Clock): (kind: string, words: string) 
   };
 }
 
-/** The words of the API server are enough. Any other error is a fault of the operator, so the log needs its stack. */
+/** The log fields of an error. For the API server, its message is enough. Any other error is a fault of the operator, so the log needs its stack. */
 export const whyFields = (error: unknown): { why: string } | { err: unknown } =>
   error instanceof KubeError ? { why: error.message } : { err: error };

@@ -27,7 +27,7 @@ function showVersion(registers: Registry[]): void {
   gauge.set({ version: operatorVersion }, 1);
 }
 
-/** Only the replica that works in a namespace has values for its objects. */
+/** The metrics that depend on this replica's shards: only the replica that owns a namespace has values for its objects. */
 function shareGauges(registers: Registry[]) {
   const of = ours(registers);
   const leading = new Gauge(of('leading', '1 while this replica holds the Lease. The others work, too.', []));
@@ -54,7 +54,7 @@ function shareGauges(registers: Registry[]) {
 
 type Controller = 'cluster' | 'operation' | 'snapshot' | 'schedule' | 'certificates' | 'history' | 'user';
 
-/** Their keys name clusters. */
+/** The controllers whose queue keys name clusters. */
 const ofClusters: ReadonlySet<Controller> = new Set(['cluster', 'certificates', 'history']);
 
 export type Metrics = ReturnType<typeof createMetrics>;

@@ -1,4 +1,4 @@
-// Which cluster costs most, and whether the operator keeps up. A pass only adds numbers: the series are made when Prometheus asks.
+// Metrics on which cluster costs most, and whether the operator keeps up. A reconcile only adds numbers: the series are made when Prometheus scrapes.
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { priorities, type Priority } from '../kube/queue/lanes.ts';
 import type { Spending } from '../kube/spending.ts';
@@ -35,7 +35,10 @@ export function costCounters(registers: Registry[]) {
   });
   for (const registry of registers) made.forEach((counter) => registry.registerMetric(counter));
   return {
-    /** Only these clusters (`namespace/name`) have series. So the pass that finds a cluster deleted does not bring them back. */
+    /**
+     * Starts or stops tracking a cluster (`namespace/name`). Only tracked ones have series, so the reconcile that finds a cluster deleted does not bring them
+     * back.
+     */
     show(key: string, exists: boolean): void {
       if (!exists) costs.delete(key);
       else if (!costs.has(key)) costs.set(key, { seconds: 0, kubeRequests: 0, etcdCalls: 0 });
@@ -50,14 +53,14 @@ export function costCounters(registers: Registry[]) {
   };
 }
 
-/** What the queue of a controller says about itself. */
+/** The lag and the worker usage of a controller's queue. */
 export interface Backlog {
   readonly lagMs: (priority: Priority) => number;
-  /** The part of its workers that it uses. */
+  /** The fraction of its workers that it uses. */
   readonly share: () => number;
 }
 
-/** Also while no pass ends, and no histogram moves. */
+/** Gauges of queue lag and worker usage. They are read at scrape time, so they also move while no reconcile ends. */
 export function backlogGauges(registers: Registry[]) {
   const backlogs = new Map<string, Backlog>();
   const lag: Gauge = new Gauge({

@@ -32,7 +32,7 @@ export const check: Command = {
   },
 };
 
-/** Kubernetes checks the values. */
+/** The `check` of the operation, from the options. Kubernetes validates the values. */
 function checkOf({ options }: Call) {
   const { 'writes-per-second': rate = '150', duration = '1m' } = options;
   if (!/^\d{1,9}$/.test(String(rate)))

@@ -76,7 +76,9 @@ async function wayOf(call: Call): Promise<Way> {
   return wayOfUser(user);
 }
 
-/** A person often has rights for only one of the kinds. So kubectl says why it fails only if neither can be read. */
+/**
+ * Gets the EtcdCluster and the EtcdUser of this name. A person often has rights for only one kind, so kubectl says why it fails only if neither can be read.
+ */
 async function objectsOf({ kubectl, words: [word = ''] }: Call) {
   const [, kind, name = word] = /^(?:etcd)?(cluster|user)s?(?:\.etcdoperator\.dev)?\/(.+)$/i.exec(word) ?? [];
   const get = (plural: string) => ['get', plural, '--ignore-not-found', '--output=json', '--', nameArgument(name)];

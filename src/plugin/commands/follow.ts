@@ -1,4 +1,4 @@
-// Creates an EtcdOperation, and tells its progress until it has ended.
+// Creates an EtcdOperation, and prints its progress until it has ended.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation, EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
@@ -17,7 +17,7 @@ interface Following<T> {
 
 const operations = `${etcdOperations.plural}.${group}`;
 
-/** Throws a Complaint if the operation ends without the answer, or needs a person. */
+/** Creates an EtcdOperation, and waits for its result. Throws a CliError if it ends without one, or needs a person. */
 export async function follow<T>(
   call: Call,
   cluster: EtcdCluster,
@@ -37,7 +37,7 @@ export async function follow<T>(
 const howToStop = ({ metadata: { namespace = '', name = '' } = {} }: EtcdOperation): string =>
   `To stop it: kubectl -n ${namespace} delete ${operations} ${name}`;
 
-/** Tells the progress meanwhile. */
+/** Polls the operation until it has ended or stalls, and prints its progress meanwhile. */
 async function endOf({ kubectl, say }: Call, cluster: EtcdCluster, { metadata = {} }: EtcdOperation) {
   const get = ['get', inNamespaceOf(cluster), operations, metadata.name ?? ''];
   for (let [told, polls] = ['', 0]; ; polls += 1) {

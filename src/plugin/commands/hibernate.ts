@@ -46,7 +46,10 @@ export const wake: Command = {
   },
 };
 
-/** A cluster that was hibernated while it grew has an even number of members, which no spec allows. Undefined: it never had one. */
+/**
+ * The size to wake up with, rounded up to an odd number: a cluster that was hibernated while it grew has an even one, which no spec allows. Undefined: it never
+ * had a member.
+ */
 export function sizeBefore({ status }: EtcdCluster): number | undefined {
   const { size = 0 } = status ?? {};
   return size === 0 ? undefined : size + 1 - (size % 2);

@@ -1,4 +1,4 @@
-// To which moments a cluster can be restored.
+// The command `history`: the points in time to which a cluster can be restored.
 import { namedOrOnlyCluster, type Command } from '../command.ts';
 import { hasNoHistory } from '../covered.ts';
 import { historyScreen } from '../history-screen.ts';

@@ -1,5 +1,5 @@
-// Single keys in a history: when one has changed, and some of them back into the running cluster. Only agents can read the store, so each
-// question is an EtcdOperation, and the plugin waits for its answer.
+// Lists the changes of a key in a history, and restores single keys into the running cluster. Only agents can read the store, so each request is an
+// EtcdOperation, and the plugin waits for its result.
 import { createInterface } from 'node:readline/promises';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { RestoreKeys } from '../../crd/schema/keys.ts';
@@ -65,7 +65,7 @@ function keysIn({ words, options }: Call): Pick<RestoreKeys, 'prefix' | 'key' | 
     : { prefix: notEmpty('prefix', String(prefix)), ...overwrite };
 }
 
-/** Mostly a variable of the shell that is not set. */
+/** Throws a CliError for an empty option, which is mostly a shell variable that is not set. */
 function notEmpty(option: string, text: string): string {
   if (text !== '') return text;
   throw new Complaint(`--${option} is empty. Write a name such as /shop/${option === 'key' ? 'cart' : ''}.`);

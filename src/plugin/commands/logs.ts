@@ -32,7 +32,7 @@ async function readMembers({ kubectl, options }: Call, cluster: EtcdCluster, tak
   for await (const line of kubectl.lines(logsOf(cluster, options))) take(logEntry(line, cluster.status?.leader));
 }
 
-/** A line that repeats the one before is left out. A recorder that does not start hides no log of a member: kubectl has said why. */
+/** Reads the recorder's log, without lines that repeat the one before. A recorder that does not start hides no log of a member: kubectl has said why. */
 async function readRecorder({ kubectl, options }: Call, cluster: EtcdCluster, take: Take): Promise<void> {
   if (cluster.spec.backup?.history === undefined) return;
   let before = '';
@@ -76,7 +76,7 @@ const anyLogs = (cluster: EtcdCluster, { follow, since, tail }: Call['options'])
   ...(follow === true ? ['--follow'] : []),
 ];
 
-/** kubectl reads the durations of Go, which have neither days nor weeks. */
+/** Converts --since for kubectl, which reads the durations of Go: they have neither days nor weeks. */
 function forKubectl(since: string): string {
   const plain = plainDuration(since);
   if (/^[+]?(0|([0-9.]+([nuµm]?s|m|h))+)$/.test(plain)) return plain;
@@ -103,7 +103,7 @@ export function logEntry(line: string, leader: string | undefined): LogEntry {
   return { at, text: `${time} ${pod}${pod === leader ? '*' : ' '} ${stateInWords(said) ?? inWords(said)}` };
 }
 
-/** etcd 3.4 also writes lines that are not JSON. */
+/** Formats a JSON log line of etcd. Other lines, which etcd 3.4 also writes, stay as they are. */
 function inWords(said: string): string {
   if (!said.startsWith('{')) return said;
   try {

@@ -1,4 +1,4 @@
-// From another etcd to a cluster of this operator: the manifest of the copy, and the switch to it.
+// Live migration from another etcd: `move-in` prints the manifest of the standby, and `switch` starts the cutover.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { labels } from '../../crd/labels.ts';
 import { isObjectName } from '../../crd/schema/patterns.ts';
@@ -56,7 +56,10 @@ const usualName = (set: StatefulSet): string =>
     .replace(/^[^a-z]+/, '')
     .slice(0, 46)}-new`;
 
-/** The operator takes no object that is not its own, and charts name theirs as it does. */
+/**
+ * Throws a CliError if the name is invalid, or collides with objects of the source. The operator takes no object that is not its own, and charts name theirs as
+ * it does.
+ */
 function checkName(name: string, { set, services }: Installation): void {
   if (!/^[a-z]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
     throw new Complaint('--name must have at most 50 lower case letters, digits and dashes, and start with a letter.');
@@ -67,7 +70,7 @@ function checkName(name: string, { set, services }: Installation): void {
     );
 }
 
-/** Where charts keep a client certificate that no Pod mounts. */
+/** Name suffixes of the Secrets in which charts keep a client certificate that no Pod mounts. */
 const clientSecrets = ['root-client-certs', 'client-tls', 'client-certs', 'client'];
 
 async function objectsOf(kubectl: Kubectl, set: StatefulSet, container: Container): Promise<Installation> {
@@ -100,7 +103,7 @@ async function heldAt(kubectl: Kubectl, { kind, name }: Holder): Promise<readonl
   return [{ kind, name, data: Object.fromEntries(texts), annotations: metadata?.annotations ?? {} }];
 }
 
-/** Version and quota as etcd itself says them. Kubernetes shows no certificate to a Pod, so this works only over http. */
+/** The metrics page of a source member, for its real version and quota. Kubernetes shows no certificate to a Pod, so this works only over http. */
 async function metricsOf(kubectl: Kubectl, set: StatefulSet, settings: Settings): Promise<string> {
   const listeners = [listenerOf(settings, 'listen-metrics-urls'), clientListener(settings)];
   const port = listeners.find((each) => each?.scheme === 'http')?.port;

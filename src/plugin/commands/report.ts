@@ -73,14 +73,14 @@ function historyParts(kubectl: Kubectl, cluster: EtcdCluster): Parts {
   };
 }
 
-/** With the word how far the reader can see. The EtcdUsers of other clusters do not belong into the report. */
+/** The cluster's EtcdUsers as JSON, with the scope that the reader can list. Those of other clusters do not belong into the report. */
 async function etcdUsersOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
   const { scope, users } = await usersOf(kubectl, cluster);
   if (scope === 'nowhere') throw new Complaint('Kubernetes refuses the list of EtcdUsers.');
   return JSON.stringify({ listed: scope, items: users }, undefined, 2);
 }
 
-/** Other Events of the namespace do not belong into the report. */
+/** The Events that name the cluster. Other Events of the namespace do not belong into the report. */
 async function eventsOf(kubectl: Kubectl, cluster: EtcdCluster): Promise<string> {
   const all = await kubectl.read(['get', inNamespaceOf(cluster), 'events', '--sort-by=.lastTimestamp']);
   const name = `/${cluster.metadata?.name ?? ''}`;
@@ -95,7 +95,7 @@ async function operatorLog(kubectl: Kubectl, { metadata }: EtcdCluster): Promise
   return kubectl.read(['logs', `--namespace=${namespace}`, nameArgument(pod), '--tail=5000']);
 }
 
-/** Resolves to the names of the files that could not be read. kubectl has said why. */
+/** Writes the redacted files. Resolves to the names of those that could not be read: kubectl has said why. */
 async function write(parts: Parts, folder: string): Promise<readonly string[]> {
   const missing = await Promise.all(
     Object.entries(parts).map(async ([file, read]) => {
@@ -111,7 +111,7 @@ async function write(parts: Parts, folder: string): Promise<readonly string[]> {
   return missing.flat();
 }
 
-/** People read the files in a terminal. JSON keeps its data, and kubectl has escaped the YAML. */
+/** Escapes control characters, because people read the files in a terminal. JSON keeps its data, and kubectl has escaped the YAML. */
 function printableFile(file: string, text: string): string {
   if (file.endsWith('.yaml')) return text;
   return file.endsWith('.json') ? printableJSON(text) : printableText(text);
@@ -127,10 +127,10 @@ async function pack(folder: string, name: string, archive: string): Promise<void
 
 const removed = 'REMOVED';
 
-/** A field or a flag with such a name, up to its value. */
+/** Matches a field or a flag with the name of a secret, up to its value. */
 const field = String.raw`(?:password|passwd|passphrase|secretaccesskey|accesskeyid|accountkey|session-?token|api-?key)\\?["']?\s*[:=]\s*`;
 
-/** `$1`: what stays before the secret. */
+/** The patterns of what is redacted. `$1`: what stays before the secret. */
 const secrets: readonly RegExp[] = [
   // Private keys, also where a JSON text has them in one line.
   /(-----BEGIN [A-Z ]*PRIVATE KEY-----)[^]*?(?=-----END)/g,

@@ -1,4 +1,4 @@
-// What `restore --at` restores: the moment, and the history that has it.
+// Resolves `restore --at`: the recovery target, and the history that has it.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { etcdSnapshots, group } from '../../crd/kinds.ts';
@@ -16,7 +16,7 @@ export interface Source {
   readonly data: string;
 }
 
-/** Says the moment, and changes nothing. Throws a Complaint if the history does not have the moment. */
+/** Resolves and prints the recovery target, and changes nothing. Throws a CliError if the history does not cover it. */
 export async function sourceAt(call: Call, at: string): Promise<Source> {
   const clock = { now: Date.now(), zone: localZone };
   refuseUnquoted(at, call.words, clock);
@@ -31,7 +31,7 @@ export async function sourceAt(call: Call, at: string): Promise<Source> {
   return { cluster, restore, data: 'that moment' };
 }
 
-/** Throws a Complaint if the history is encrypted, and the user names no Secret. */
+/** The decryption Secret from the options. Throws a CliError if the history is encrypted, and the user names none. */
 export function neededDecryption(call: Call, cluster: EtcdCluster): Pick<Restore, 'decryptionSecret'> {
   const decryption = decryptionOf(call);
   if (decryption.decryptionSecret !== undefined || !isEncrypted(cluster)) return decryption;
@@ -42,7 +42,7 @@ export function neededDecryption(call: Call, cluster: EtcdCluster): Pick<Restore
 
 const isEncrypted = ({ spec }: EtcdCluster): boolean => (spec.backup?.encryption?.recipients ?? []).length > 0;
 
-/** The first word names a cluster, or else an EtcdSnapshot. */
+/** The cluster that the first argument names, directly or else through an EtcdSnapshot. */
 async function savedIn(call: Call): Promise<{ readonly cluster: EtcdCluster; readonly snapshotName?: string }> {
   try {
     return { cluster: await namedOrOnlyCluster(call) };
@@ -61,7 +61,7 @@ async function savedIn(call: Call): Promise<{ readonly cluster: EtcdCluster; rea
   }
 }
 
-/** Needs no EtcdSnapshot, and also has the time before an earlier restore. */
+/** A restore from the cluster's backup destination. It needs no EtcdSnapshot, and also covers the time before an earlier restore. */
 function historyOf(cluster: EtcdCluster): Restore {
   const { namespace = '', name = '' } = cluster.metadata ?? {};
   const destination = cluster.spec.backup?.destination;

@@ -1,4 +1,4 @@
-// Brings back the data of a snapshot, or of a moment: in a new cluster, or in the cluster that was saved.
+// Restores a snapshot or a point in time: into a new cluster, or into the cluster that was saved.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import { apiVersion, etcdClusters, etcdSnapshots, group } from '../../crd/kinds.ts';
@@ -44,7 +44,7 @@ async function restoreAll(call: Call): Promise<void> {
   call.say(`The operator creates ${name} with the data of ${data}. To follow it: ${follow}\n`);
 }
 
-/** Undefined: in place. `saved`: the name of the cluster, which the user can have left out. */
+/** The name of the new cluster. Undefined: in place. `saved`: the name of the saved cluster, which the user can have left out. */
 function newNameIn({ words: [, name], options }: Call, saved?: string): string | undefined {
   if ((name === undefined) === (options['in-place'] === true)) return name;
   const how =
@@ -71,7 +71,7 @@ async function snapshotSource(call: Call): Promise<Source> {
   return { cluster, restore: { source: 'Snapshot', snapshotName, ...decryptionOf(call) }, data: snapshotName };
 }
 
-/** With the spec of the saved cluster, but without what only one cluster can have, such as an address, or the tenants. */
+/** The manifest of the new cluster: the spec of the saved one, without what only one cluster can have, such as an address, or the tenants. */
 export function copyOf(cluster: EtcdCluster, name: string, restore: Restore): object {
   const { metadata, spec } = cluster;
   const { service: _, bootstrap: _bootstrap, standby: _standby, deletionProtection: _protection, auth, ...rest } = spec;

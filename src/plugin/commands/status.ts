@@ -42,7 +42,7 @@ async function clustersOf(call: Call, scope: readonly string[]): Promise<readonl
 
 const everyMs = 2_000;
 
-/** Until Ctrl-C. A Kubernetes that does not answer for a moment is no reason to stop. */
+/** Redraws the status until Ctrl-C. A short outage of Kubernetes is no reason to stop. */
 async function watch(call: Call): Promise<never> {
   call.say(await statusText(call));
   for (;;) {

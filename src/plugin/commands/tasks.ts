@@ -36,7 +36,7 @@ export const snapshot: Command = {
   },
 };
 
-/** For an EtcdOperation, without the name of the cluster. */
+/** The spec of an EtcdOperation, without the name of the cluster. */
 export type Task = Omit<EtcdOperationSpec, 'clusterName'>;
 
 export async function operate(call: Call, cluster: EtcdCluster, task: Task): Promise<void> {
@@ -44,7 +44,7 @@ export async function operate(call: Call, cluster: EtcdCluster, task: Task): Pro
   sayIfPaused(call, cluster);
 }
 
-/** Kubernetes completes the name, so the task runs once. */
+/** Creates the object, and prints how to follow it. Kubernetes generates the name, so the task runs once. */
 async function create(
   { kubectl, say }: Call,
   cluster: EtcdCluster,

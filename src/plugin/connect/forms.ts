@@ -1,10 +1,10 @@
-// One way into etcd, in four forms. Pure. The shell and the Pod set the variables of etcdctl, and the programs read only these.
-// So names stand in two forms only, each with its own quotes, and no form has a password or a key.
+// Connection snippets for a shell, a Pod, Go and Node. Pure. The shell and the Pod set the variables of etcdctl, and the programs read only these. So names
+// stand in two snippets only, each with its own quotes, and no snippet has a password or a key.
 import { shellWord } from '../../values/shell-word.ts';
 import { yamlString } from '../yaml.ts';
 import type { InSecret, Value, Way } from './way.ts';
 
-/** By the name of the variable. */
+/** Pairs of the name of a variable and its value. */
 type Named<T> = readonly (readonly [string, T])[];
 
 const valuesOf = ({ address, endpoints, login }: Way): Named<Value> => [
@@ -28,7 +28,7 @@ const filesOf = ({ tls }: Way): Named<InSecret> =>
 
 const when = (isNeeded: boolean, ...lines: readonly string[]): readonly string[] => (isNeeded ? lines : []);
 
-/** A function with a shell of its own: no password stays in a variable, and no key in a file. `place`: options of kubectl. */
+/** A shell function that runs etcdctl in a subshell: no password stays in a variable, and no key in a file. `place`: options of kubectl. */
 export function shellForm(way: Way, place: readonly string[]): readonly string[] {
   const [values, files] = [valuesOf(way), filesOf(way)];
   const kubectl = ['kubectl', ...place, `--namespace=${way.namespace}`].map(shellWord).join(' ');
@@ -58,7 +58,7 @@ function assignment(name: string, value: Value): string {
 
 const mountPath = '/etc/etcd';
 
-/** A part of the spec of a Pod. */
+/** The variables and volumes for the spec of a Pod. */
 export function environmentForm(way: Way): readonly string[] {
   const files = filesOf(way).map(([name, { key }]) => [name, `${mountPath}/${key}`] as const);
   const secretName = yamlString(way.tls?.secret ?? '');
@@ -77,7 +77,7 @@ export function environmentForm(way: Way): readonly string[] {
   ];
 }
 
-/** Kubernetes replaces `$(NAME)` in a value, and makes one `$` of two. */
+/** The `value` or `valueFrom` of a variable. `$` is doubled: Kubernetes replaces `$(NAME)` in a value, and makes one `$` of two. */
 const sourceOf = (value: Value): string =>
   typeof value === 'string'
     ? `value: ${yamlString(value.replaceAll('$', () => '$$'))}`

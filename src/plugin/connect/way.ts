@@ -1,4 +1,4 @@
-// The way of one client into etcd: the address, and in which Secrets its login is. Pure. The plugin itself reads none of these Secrets.
+// How one client connects to etcd: the address, and the Secrets with its credentials. Pure. The plugin itself reads none of these Secrets.
 import { clusterOfUser } from '../../crd/helpers/access.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdUser } from '../../crd/schema/etcduser.ts';
@@ -31,7 +31,7 @@ export interface Way {
   readonly notes: readonly string[];
 }
 
-/** Only from the EtcdUser: its owner often cannot read the cluster. */
+/** How an EtcdUser connects. Reads only the EtcdUser: its owner often cannot read the cluster. */
 export function wayOfUser(user: EtcdUser): Way {
   const { namespace = '', name = '' } = user.metadata ?? {};
   const { binding, login, certificateExpiryTime } = { ...user.status };
@@ -63,18 +63,18 @@ function keyNotes(user: EtcdUser): readonly string[] {
 
 const readyOf = ({ status }: EtcdUser) => status?.conditions?.find(({ type }) => type === 'Ready');
 
-/** Of an EtcdUser that is ready. If its spec names no keys, a tenant finds them only in this message. */
+/** The Ready message of a ready EtcdUser whose spec names no keys: a tenant finds the delegated keys only there. */
 export const delegatedKeysOf = (user: EtcdUser): string | undefined =>
   user.spec.permissions === undefined ? (readyOf(user)?.message ?? '') : undefined;
 
-/** Undefined if it is ready. */
+/** Why the EtcdUser is not ready. Undefined if it is. */
 export function troubleOf(user: EtcdUser): string | undefined {
   const ready = readyOf(user);
   if (ready === undefined) return 'The operator has not seen it yet.';
   return ready.status === 'True' ? undefined : `${ready.reason}: ${ready.message}`;
 }
 
-/** `asked`: the name of a user of `auth`. */
+/** How to connect to a cluster. `asked`: the name of a user of `auth`. */
 export function wayOfCluster(cluster: EtcdCluster, asked?: string): Way {
   const open = withoutUser(cluster);
   const isOn = cluster.status?.auth?.enabled ?? cluster.spec.auth?.enabled === true;
@@ -111,7 +111,7 @@ const asksForCertificate = ({ spec, status }: EtcdCluster): boolean =>
 type Login = { readonly name: string } & Pick<Way, 'tls' | 'login'>;
 type User = NonNullable<NonNullable<EtcdCluster['spec']['auth']>['users']>[number];
 
-/** The users of the spec whose login is in a Secret. root comes last: nobody gets all rights by accident. */
+/** The users of the spec whose credentials are in a Secret. root comes last: nobody gets all rights by accident. */
 function loginsOf(cluster: EtcdCluster): readonly Login[] {
   const { users = [], rootPasswordSecret } = cluster.spec.auth ?? {};
   const names = tlsNames(cluster.metadata?.name ?? '');
@@ -124,7 +124,7 @@ function loginsOf(cluster: EtcdCluster): readonly Login[] {
   return [...users.flatMap(ofUser), ...withPassword('root', rootPasswordSecret)];
 }
 
-/** The CRD accepts names and keys that no Secret can have. */
+/** The credentials of a user with a password. None for a name or key that no Secret can have, which the CRD accepts. */
 const withPassword = (name: string, place: User['passwordSecret']): readonly Login[] =>
   place !== undefined && isSecretName(place.name) && isSecretKey(place.key)
     ? [{ name, login: { user: name, password: { secret: place.name, key: place.key } } }]

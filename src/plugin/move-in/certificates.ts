@@ -1,4 +1,4 @@
-// TLS in both directions: how the feeder gets into the old members, and how the new members get the trust of the old clients.
+// TLS in both directions: how the feeder connects to the source members, and how the new members get the trust of the source's clients.
 import { X509Certificate } from 'node:crypto';
 import { isObjectName, isSecretKey } from '../../crd/schema/patterns.ts';
 import { listed } from '../../values/sentence.ts';
@@ -7,12 +7,12 @@ import type { Finding, Held, Installation, Note, Place } from './installation.ts
 import { isOn, type Settings } from './settings.ts';
 
 export interface OldTLS {
-  /** Of the old members. Undefined if the user cannot read it. */
+  /** The server certificate of the source members. Undefined if the user cannot read it. */
   readonly certificate: X509Certificate | undefined;
   readonly server: Pair | undefined;
   /** The CA that has issued their certificate, as far as known. */
   readonly authority: Place | undefined;
-  /** Whose clients they let in. */
+  /** The CA whose clients they let in. */
   readonly trusted: Place | undefined;
   readonly asksForCertificate: boolean;
 }
@@ -40,7 +40,7 @@ function issues(found: Installation, authority: Place | undefined, issued: Place
   return chain.some((each) => authorities.some(({ publicKey }) => each.verify(publicKey)));
 }
 
-/** With a trusted CA, etcd asks for a certificate also without --client-cert-auth. */
+/** The client-side TLS of the source members. With a trusted CA, etcd asks for a certificate also without --client-cert-auth. */
 export function oldTLS(found: Installation, settings: Settings): OldTLS {
   const { container, flags } = settings;
   const [certificate, key, trusted] = ['cert-file', 'key-file', 'trusted-ca-file'].map((flag) =>
@@ -61,11 +61,11 @@ export function oldTLS(found: Installation, settings: Settings): OldTLS {
 const isForClients = ({ ca, keyUsage }: X509Certificate): boolean =>
   !ca && (keyUsage?.includes('1.3.6.1.5.5.7.3.2') ?? true);
 
-/** Where etcd has users, the name in the certificate is the user. So root comes first, and that of a server last. */
+/** The order of preference. Where etcd has users, the name in the certificate is the user. So root comes first, and that of a server last. */
 const rankOf = ({ subject, subjectAltName }: X509Certificate): number =>
   /^CN=root$/m.test(subject) ? 0 : subjectAltName === undefined ? 1 : 2;
 
-/** One that the old members accept. */
+/** Finds a client certificate that the source members accept. */
 function clientOf(found: Installation, { server, trusted }: OldTLS): Pair | undefined {
   const standard = found.held.map(({ kind, name }) => ({
     certificate: { kind, name, key: 'tls.crt' },
@@ -81,7 +81,7 @@ function clientOf(found: Installation, { server, trusted }: OldTLS): Pair | unde
 
 type Files = Readonly<Record<string, Place | undefined>>;
 
-/** A StatefulSet can mount a name and a key that no object can have. Valid ones are plain text for a shell, kubectl and a Go template. */
+/** Whether name and key are valid: a StatefulSet can mount ones that no object can have. Valid ones are plain text for a shell, kubectl and a Go template. */
 const canExist = (place: Place | undefined): place is Place =>
   place !== undefined && isObjectName(place.name) && isSecretKey(place.key);
 
@@ -104,7 +104,7 @@ function secretWith(found: Installation, files: Files, name: string): Finding<st
   return { spec: name, notes: [{ kind: 'Do', text }] };
 }
 
-/** For spec.standby.endpoints.tlsSecret. */
+/** The Secret for spec.standby.endpoints.tlsSecret. */
 export function feederSecret(found: Installation, settings: Settings, old: OldTLS, cluster: string): Finding<string> {
   const client = clientOf(found, old);
   const login = old.asksForCertificate ? { 'tls.crt': client?.certificate, 'tls.key': client?.key } : {};
@@ -128,7 +128,7 @@ export function feederSecret(found: Installation, settings: Settings, old: OldTL
   };
 }
 
-/** Clients go on with the CA that they trust, the names that they ask for, and their own certificates. */
+/** The spec.tls.client with which clients keep the CA that they trust, the names that they ask for, and their own certificates. */
 export function clientTLS(
   found: Installation,
   old: OldTLS,
@@ -176,7 +176,7 @@ function issuerOf(found: Installation, old: OldTLS, cluster: string, extraNames:
   return { spec: { type: 'Secret', secretName: name }, notes: [note] };
 }
 
-/** cert-manager names the issuer on each Secret that it writes. An empty annotation means the default. */
+/** The cert-manager issuer of a Secret, from the annotations that cert-manager writes. An empty annotation means the default. */
 function issuerRefOf(secret: Held | undefined): object | undefined {
   const given = ['name', 'kind', 'group'].map(
     (field) => [field, secret?.annotations[`cert-manager.io/issuer-${field}`] ?? ''] as const,

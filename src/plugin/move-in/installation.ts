@@ -6,11 +6,13 @@ export type StatefulSet = Raw<V1StatefulSet>;
 export type Container = Raw<V1Container>;
 export type Policy = Raw<V1NetworkPolicy>;
 
+/** Names a Secret or a ConfigMap. */
 export interface Holder {
   readonly kind: 'Secret' | 'ConfigMap';
   readonly name: string;
 }
 
+/** Names one key of a Secret or a ConfigMap. */
 export interface Place extends Holder {
   readonly key: string;
 }
@@ -23,10 +25,10 @@ export interface Held extends Holder {
 
 export interface Installation {
   readonly set: StatefulSet;
-  /** All of the namespace. */
+  /** All Services of the namespace. */
   readonly services: readonly Service[];
   readonly policies: readonly Policy[];
-  /** Those that exist, and that the user is allowed to read. */
+  /** The Secrets and ConfigMaps that exist, and that the user is allowed to read. */
   readonly held: readonly Held[];
   /** The page /metrics of a member. Empty if no member has answered. */
   readonly metrics: string;
@@ -39,7 +41,7 @@ export interface Finding<T> {
 }
 
 export interface Note {
-  /** Do: necessary for the move. Unknown: the plugin could not find it out. Differs: the new cluster is not like the old one. */
+  /** Do: necessary for the migration. Unknown: the plugin could not find it out. Differs: the new cluster is not like the source. */
   readonly kind: 'Do' | 'Unknown' | 'Differs';
   readonly text: string;
 }
@@ -94,7 +96,7 @@ export function placeOfVariable({ valueFrom = {} }: NonNullable<Container['env']
   return reference && { kind: secretKeyRef ? 'Secret' : 'ConfigMap', name: reference.name ?? '', key: reference.key };
 }
 
-/** The key that is this file in the container. Undefined for a file of the image or of another kind of volume. */
+/** The key of a Secret or ConfigMap that is mounted as this file. Undefined for a file of the image or of another kind of volume. */
 export function placeOfFile(found: Installation, { volumeMounts = [] }: Container, path: string): Place | undefined {
   const [mount] = volumeMounts
     .map((each) => ({ ...each, folder: each.mountPath.replace(/\/*$/, '/') }))

@@ -8,7 +8,7 @@ export interface Password {
   readonly key: string;
 }
 
-/** Bitnami's image, and the names that start scripts use. */
+/** The variables of Bitnami's image, and the names that start scripts use. */
 const variables = ['ETCD_ROOT_PASSWORD', 'ROOT_PASSWORD'];
 
 export function passwordOf(found: Installation, settings: Settings, cluster: string): Finding<Password | undefined> {

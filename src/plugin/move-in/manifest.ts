@@ -49,7 +49,7 @@ export function manifestOf(found: Installation, settings: Settings, name: string
   };
 }
 
-/** With a password, the operator needs https for itself. Mode Allow leaves http to the applications. */
+/** The `tls`, `auth` and `standby` of the spec. With a password, the operator needs https for itself. Mode Allow leaves http to the applications. */
 function accessOf(found: Installation, settings: Settings, name: string): Finding<object> {
   const services = servicesOf(found, settings);
   const password = passwordOf(found, settings, name);
@@ -73,7 +73,7 @@ function accessOf(found: Installation, settings: Settings, name: string): Findin
 
 const headings = { Do: 'TO DO', Unknown: 'NOT FOUND OUT', Differs: 'DIFFERENT FROM TODAY' } as const;
 
-/** Comments of YAML. */
+/** The notes for the user, as YAML comments. */
 export function commentOn({ notes }: Manifest, { set }: Installation, name: string): string {
   const parts = Object.entries(headings).flatMap(([kind, heading]) => {
     const texts = notes.filter((note) => note.kind === kind).map(({ text }) => wrapped(text, 92));

@@ -1,4 +1,4 @@
-// The Services through which clients reach the old members, and the names under which the feeder reaches them. Pure.
+// The Services through which clients reach the source members, and the names under which the feeder reaches them. Pure.
 import type { Service } from '../../kube/objects.ts';
 import { nameOf, namespaceOf, noteIf, podNames, type Finding, type Installation, type Note } from './installation.ts';
 import { clientListener, type Settings } from './settings.ts';
@@ -6,7 +6,7 @@ import { clientListener, type Settings } from './settings.ts';
 const selects = (selector: Readonly<Record<string, string>>, { set }: Installation): boolean =>
   Object.entries(selector).every(([key, value]) => set.spec?.template.metadata?.labels?.[key] === value);
 
-/** The port of a Service that leads to the client port of the old members. */
+/** The port of a Service that leads to the client port of the source members. */
 function clientPortOf({ spec }: Service, settings: Settings) {
   const { port } = clientListener(settings);
   const named = (settings.container.ports ?? []).filter(({ containerPort }) => containerPort === port);
@@ -18,7 +18,7 @@ function clientPortOf({ spec }: Service, settings: Settings) {
 const isGoverning = (service: Service, { set }: Installation): boolean =>
   nameOf(service) === set.spec?.serviceName && service.spec?.clusterIP === 'None';
 
-/** Headless Services give the old members their names, so they stay. */
+/** The Services that move to the new members at the switch. Headless Services give the source members their names, so they stay. */
 export function servicesOf(found: Installation, settings: Settings): Finding<readonly Service[]> {
   const all = found.services.filter((service) => {
     const { selector = {} } = service.spec ?? {};
@@ -38,7 +38,7 @@ export function servicesOf(found: Installation, settings: Settings): Finding<rea
   };
 }
 
-/** A Service keeps its ports when it moves. */
+/** A note if the Service leads to a port that the new members lack: a Service keeps its ports when it moves. */
 function portNotes(service: Service, settings: Settings): readonly Note[] {
   const { port, targetPort = port } = clientPortOf(service, settings) ?? {};
   return noteIf(
@@ -79,7 +79,7 @@ export function hostsOf({ set }: Installation, { flags }: Settings, short: strin
   return [`${inNamespace}.svc`, `${inNamespace}.svc.${domain}`, inNamespace, short];
 }
 
-/** One URL for each member if they have names, because these stay with the old members. `isCertified`: their certificate has this name. */
+/** The URLs for the feeder: one for each member if they have names, because these stay with the source. `isCertified`: their certificate has this name. */
 export function urlsOf(
   found: Installation,
   settings: Settings,

@@ -1,4 +1,4 @@
-// The settings with which the old members start, from wherever they stand: flags, a script, variables or a file. Pure.
+// The settings with which the source members start, from wherever they stand: flags, a script, variables or a file. Pure.
 import { parseDocument } from 'yaml';
 import { quoted } from '../../values/sentence.ts';
 import {
@@ -21,12 +21,12 @@ export interface Settings {
   /** By the name of the flag. A value can be a password, so only what is parsed is printed. */
   readonly flags: ReadonlyMap<string, string>;
   readonly variables: Variables;
-  /** Of the variables that come from a Secret or a ConfigMap. */
+  /** Where the variables come from that a Secret or a ConfigMap supplies. */
   readonly places: ReadonlyMap<string, Place>;
   readonly notes: readonly Note[];
 }
 
-/** Undefined if nothing in the Pods looks like etcd. */
+/** The container that looks most like etcd. Undefined if none does. */
 export function containerOf(set: StatefulSet): Container | undefined {
   const signs = ({ name, image = '', ports = [], command = [], args = [], env = [] }: Container): number =>
     [
@@ -56,13 +56,13 @@ export function settingsOf(found: Installation, container: Container): Settings 
   return { container, flags, variables, places, notes: [...unknown, ...notes] };
 }
 
-/** As Kubernetes does it: $(NAME) stays if there is no such variable, and $$ is $. */
+/** Expands variables as Kubernetes does: $(NAME) stays if there is no such variable, and $$ is $. */
 const resolved = (text: string, variables: Variables): string =>
   text.replaceAll(/\$\$|\$\((\w+)\)/g, (whole, name?: string) =>
     name === undefined ? '$' : (variables.get(name) ?? whole),
   );
 
-/** Of the first Pod. */
+/** The variables of the container in the first Pod, and where they come from. */
 function environmentOf(found: Installation, container: Container) {
   const [pod = ''] = podNames(found.set);
   const fields = new Map([
@@ -116,7 +116,7 @@ const flagsOfVariables = (variables: Variables): (readonly [string, string])[] =
     .filter(([name, value]) => name.startsWith('ETCD_') && value !== '')
     .map(([name, value]) => [name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), value]);
 
-/** Without a program, the words are for the entrypoint of the image. */
+/** The etcd flags in a command line. Without a program, the words are for the entrypoint of the image. */
 function flagsOfCommand(words: readonly string[]): (readonly [string, string])[] {
   const program = words.findIndex((word) => /^(\S*\/)?etcd$/.test(word));
   if (program < 0 && words[0]?.startsWith('-') !== true) return [];
@@ -127,7 +127,10 @@ function flagsOfCommand(words: readonly string[]): (readonly [string, string])[]
   });
 }
 
-/** With --config-file, etcd ignores all other flags and variables. Bitnami's image and etcd-druid find their file without this flag. */
+/**
+ * The flags with the config file applied. With --config-file, etcd ignores all other flags and variables. Bitnami's image and etcd-druid find their file
+ * without this flag.
+ */
 function withFile(found: Installation, container: Container, given: Settings['flags']) {
   const path = given.get('config-file');
   if (path === undefined) return { flags: new Map([...given, ...(flagsOfFile(usualFile(found)) ?? [])]), notes: [] };

@@ -16,7 +16,7 @@ export function commandsIn(script: string): readonly (readonly string[])[] {
   return commands.filter((words) => words.length > 0);
 }
 
-/** Without quotes, and with the values of the variables. What only the running shell knows keeps its $. */
+/** Removes quotes, and expands variables. What only the running shell knows keeps its $. */
 export const valueOf = (word: string, variables: Variables): string =>
   word.replaceAll(new RegExp(String.raw`${part}|\$\w+`, 'g'), (text) => {
     if (text.startsWith("'")) return text.slice(1, -1);
@@ -50,7 +50,7 @@ const prefixes = new Set([
 ]);
 
 export interface Script {
-  /** At its end. */
+  /** The variables at the end of the script. */
   readonly variables: Variables;
   /** Each begins with the name of its program. */
   readonly commands: readonly (readonly string[])[];
@@ -69,7 +69,7 @@ export function readScript(script: string, environment: Variables): Script {
   return { variables, commands: commands.filter((words) => words.length > 0) };
 }
 
-/** `etcd $FLAGS` has as many words as the variable. */
+/** Evaluates a word, with field splitting: `etcd $FLAGS` has as many words as the variable. */
 function fieldsOf(word: string, variables: Variables): readonly string[] {
   const value = valueOf(word, variables);
   return /^\$\{?\w+\}?$/.test(word) ? (value.match(/\S+/g) ?? []) : [value];

@@ -1,4 +1,4 @@
-// Version, volumes and limits of the new cluster: what applications can do with the old one, they can do with the new one. Pure.
+// Version, volumes and limits of the new cluster: what applications can do with the source, they can do with the new one. Pure.
 import type { EtcdClusterSpec } from '../../crd/schema/etcdcluster.ts';
 import { volumeForQuota } from '../../etcd/arguments.ts';
 import { minorOf, minors, unsupportedVersion } from '../../etcd/versions.ts';
@@ -11,7 +11,7 @@ import type { Settings } from './settings.ts';
 
 const MiB = 1024 ** 2;
 
-/** The same minor version: one change at a time. */
+/** The version of the new cluster. It has the source's minor version: one change at a time. */
 export function versionOf(
   { metrics }: Installation,
   { container: { image = '' } }: Settings,
@@ -30,7 +30,7 @@ export function versionOf(
   return { spec: { version }, notes: noteIf(version !== old, 'Differs', `etcd ${old} becomes ${version}.`) };
 }
 
-/** A whole number within limits. Any other value gets a note without the value. */
+/** Reads a flag as a whole number within limits. Any other value gets a note without the value. */
 function numberOf({ flags }: Settings, flag: string, [least, most]: readonly [number, number], field: string) {
   const text = flags.get(flag)?.trim();
   const value = Number(text);
@@ -39,7 +39,7 @@ function numberOf({ flags }: Settings, flag: string, [least, most]: readonly [nu
   return { value: fits ? value : undefined, notes: noteIf(text !== undefined && !fits, 'Unknown', note) };
 }
 
-/** A copy with a smaller quota would run out of space where the source does not. */
+/** The volume size and the quota of the new cluster. A standby with a smaller quota would run out of space where the source does not. */
 export function spaceOf(found: Installation, settings: Settings) {
   const flag = numberOf(settings, 'quota-backend-bytes', [0, 1024 ** 4], 'etcd.backendQuota');
   const answered = Number(/^etcd_server_quota_backend_bytes (\S+)/m.exec(found.metrics)?.[1]);
@@ -79,7 +79,7 @@ type Compaction = EtcdClusterSpec['etcd']['autoCompaction'];
 
 const mostRevisions = 2 ** 31 - 1;
 
-/** The default of the operator would delete history that an application possibly reads. */
+/** The source's auto-compaction, or none at all: the default of the operator would delete revisions that an application possibly reads. */
 export function compactionOf({ flags }: Settings): Finding<Compaction> {
   const retention = flags.get('auto-compaction-retention')?.trim() ?? '0';
   const isNever = /^(0+[hms]?)+$/.test(retention);
@@ -93,7 +93,7 @@ export function compactionOf({ flags }: Settings): Finding<Compaction> {
   return { spec: { mode: 'Revision', revisions: mostRevisions }, notes: [note] };
 }
 
-/** For a period, etcd reads a number without a unit as hours. */
+/** Converts the compaction flags to the spec. For a period, etcd reads a number without a unit as hours. */
 function sameCompaction(mode: string | undefined, retention: string): Compaction | undefined {
   const isNumber = /^\d+$/.test(retention);
   if (mode === 'revision')
@@ -144,7 +144,7 @@ export function limitsOf(settings: Settings) {
   };
 }
 
-/** Who has raised them has a slow network or slow disks, and the new members get the same. */
+/** Keeps a changed heartbeat interval and election timeout: who has raised them has a slow network or slow disks. */
 function timersOf(settings: Settings) {
   const heartbeat = numberOf(settings, 'heartbeat-interval', [10, 10_000], 'etcd.heartbeatInterval');
   const election = numberOf(settings, 'election-timeout', [50, 50_000], 'etcd.electionTimeout');
@@ -154,7 +154,7 @@ function timersOf(settings: Settings) {
   return { spec, notes: [...heartbeat.notes, ...election.notes] };
 }
 
-/** Rules about other Pods name the labels of the old members, so only those about nodes are kept. */
+/** The resources and the placement of the Pods. Rules about other Pods name the labels of the source members, so only those about nodes are kept. */
 export function placementOf({ set }: Installation, { container: { resources = {} } }: Settings) {
   const { nodeSelector, tolerations, priorityClassName, affinity: { nodeAffinity } = {} } = podOf(set);
   const pod = filled({ nodeSelector, tolerations, priorityClassName, affinity: filled({ nodeAffinity }) });

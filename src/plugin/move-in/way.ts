@@ -1,4 +1,4 @@
-// The steps from the first snapshot of the source to an ordinary cluster: how far the move is, and the next command. Pure.
+// The steps of a live migration, from the first snapshot of the source to an ordinary cluster: its progress, and the next command. Pure.
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { table } from '../../values/table.ts';
 import { milliseconds } from '../../values/time.ts';
@@ -18,7 +18,7 @@ const readiness = ({ conditions }: EtcdClusterStatus) => conditions?.find(({ typ
 
 const isReady = (status: EtcdClusterStatus): boolean => readiness(status)?.status === 'True';
 
-/** Undefined for a cluster without `spec.standby`. */
+/** The step that the migration is at. Undefined for a cluster without `spec.standby`. */
 function stepOf({ spec, status }: EtcdCluster): Step | undefined {
   if (spec.standby === undefined || status?.standby === undefined) return undefined;
   const { phase } = status.standby;
@@ -28,13 +28,13 @@ function stepOf({ spec, status }: EtcdCluster): Step | undefined {
   return status.switch?.completionTime === undefined ? 'Stop the old members' : 'Remove spec.standby';
 }
 
-/** Instead of "no writes": clients use the source. Undefined after the takeover. */
+/** The headline of a standby, instead of "no writes": clients use the source. Undefined after the takeover. */
 export function copyHeadline({ standby }: EtcdClusterStatus): string | undefined {
   if (standby === undefined || standby.phase === 'TakenOver') return undefined;
   return ['Copying', 'Following'].includes(standby.phase) ? 'IS A COPY, serves no client yet' : 'SWITCHES, writes fail';
 }
 
-/** A table with a heading. No lines for a cluster that does not move in. */
+/** The steps as a table with a heading. No lines for a cluster that is not in a migration. */
 export function wayOf(cluster: EtcdCluster, now: number): readonly string[] {
   const [step, { status }] = [stepOf(cluster), cluster];
   if (step === undefined || status === undefined) return [];
@@ -73,7 +73,7 @@ function switching({ standby, switch: last }: EtcdClusterStatus, ago: Ago): stri
   return completionTime === undefined ? '' : `was taken back ${ago(completionTime)}`;
 }
 
-/** What the plan does not say: a copy that follows is settled, and waits for a person. */
+/** What the user must do next. The plan does not say that: a standby that follows is settled, and waits for a person. */
 export function nextOnWay(cluster: EtcdCluster): readonly string[] {
   const { metadata: { name = '', namespace = '' } = {}, status } = cluster;
   if (stepOf(cluster) === 'Remove spec.standby') {
