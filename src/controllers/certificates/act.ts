@@ -1,4 +1,4 @@
-// The writes: one Secret or ConfigMap for each step, except in a trial.
+// Executes the steps of a certificate plan. Each writes one Secret or ConfigMap, except in a trial.
 import { randomBytes } from 'node:crypto';
 import { annotations } from '../../crd/labels.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
@@ -74,16 +74,16 @@ async function prepared({ observed, stored }: ObservedWithKeys, side: Side): Pro
   return { ...rest, 'next.crt': next.certificate, 'next.key': next.key };
 }
 
-/** A person can write any certificate into the Secret. One that ends soon would be replaced at once. */
+/** The CA that a person has written into the Secret, if it is usable. It can be any certificate, and one that expires soon would be replaced at once. */
 function usableAuthority(pair: KeyPair, now: number): KeyPair | undefined {
   const facts = certificateFacts(pair.certificate);
   return facts === undefined || facts.startsAt > now || isEnding(facts, now) ? undefined : authorityIn(pair);
 }
 
-/** Kubernetes demands these fields. */
+/** Kubernetes demands these fields in a TLS Secret. */
 const noPair = { 'tls.crt': '', 'tls.key': '' };
 
-/** The next CA issues now, and members still trust the one before. */
+/** The Secret's data after a CA switch: the next CA issues now, and members still trust the one before. */
 function switched(secret: Secret): Record<string, string> {
   const next = pairIn(secret.data, 'next');
   if (next === undefined) throw new Bug('no next CA');
@@ -96,7 +96,7 @@ function switched(secret: Secret): Record<string, string> {
   };
 }
 
-/** All certificates of the former CA have ended then. A person who asks for another CA does not want to wait for that. */
+/** Until when the former CA stays trusted: until all its certificates have expired. A person who asks for another CA does not want to wait for that. */
 const formerUntil = ({ observed }: ObservedWithKeys): string =>
   rfc3339(observed.now + (observed.rotationAskedAt === undefined ? durationOf(observed) : 0));
 
@@ -135,7 +135,10 @@ function request(kube: Kube, seen: ObservedWithKeys, { leaf }: Do<'Request'>): P
   });
 }
 
-/** The EtcdCluster and each PVC own the CA. So Kubernetes deletes the CA after the last of them, and a cluster that adopts the PVCs finds it. */
+/**
+ * Writes the Secret of a CA. The EtcdCluster and each PVC own it. So Kubernetes deletes the CA after the last of them, and a cluster that adopts the PVCs finds
+ * it.
+ */
 function writeAuthority(
   kube: Kube,
   seen: ObservedWithKeys,
@@ -172,7 +175,7 @@ function publish(kube: Kube, seen: ObservedWithKeys, { published, problems }: Do
   return kube.create(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data });
 }
 
-/** `words`: of Kubernetes. The CAs in the ConfigMap stay, and the next good pass removes the note. */
+/** Writes Kubernetes' refusal (`words`) into an annotation of the trust ConfigMap. Its CAs stay, and the next good reconcile removes the annotation. */
 export async function noteRefusal(
   kube: Kube,
   cluster: EtcdCluster,

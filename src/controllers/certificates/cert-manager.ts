@@ -19,7 +19,7 @@ export const requests: Kind<Request> = {
   namespaced: true,
 };
 
-/** Undefined with another issuer. */
+/** The spec of the cert-manager Certificate for the members. Undefined with another issuer. */
 export function wantedRequest({ metadata, spec }: EtcdCluster, server: WantedLeaf): Request['spec'] | undefined {
   const { client, duration, renewBefore } = spec.tls ?? {};
   if (client?.issuer.type !== 'CertManager') return undefined;
@@ -37,14 +37,14 @@ export function wantedRequest({ metadata, spec }: EtcdCluster, server: WantedLea
   };
 }
 
-/** Others can add fields. */
+/** Whether the Certificate has all wanted fields. Others can add more. */
 export const isAsWanted = (found: Request | undefined, wanted: Request['spec']): boolean =>
   Object.entries(wanted ?? {}).every(([field, value]) => same(found?.spec?.[field], value));
 
-/** An issuer with ACME needs minutes. */
+/** How long cert-manager gets before a person is asked. An issuer with ACME needs minutes. */
 const issuingMs = 300_000;
 
-/** For a Certificate whose Secret does not exist. Undefined: it is too early to ask a person. */
+/** Advice for a Certificate whose Secret does not exist. Undefined: it is too early to ask a person. */
 export function whyNotIssued(request: Request | undefined, now: number): string | undefined {
   const { metadata, status } = { ...request };
   if (!(now - milliseconds(metadata?.creationTimestamp ?? '') >= issuingMs)) return undefined;

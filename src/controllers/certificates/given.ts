@@ -1,4 +1,4 @@
-// What others give: the certificate of the members, more CAs for clients, and a list of client certificates that are refused.
+// Reads the TLS material that others provide: the certificate of the members, more CAs for clients, and a certificate revocation list.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations } from '../../crd/labels.ts';
 import { isSecretName } from '../../crd/schema/patterns.ts';
@@ -16,6 +16,7 @@ import { rfc3339 } from '../../values/time.ts';
 import { whyNotIssued, type Request } from './cert-manager.ts';
 import { joined } from './stored.ts';
 
+/** The parsed contents of the Secrets that `spec.tls.client` names, and their problems. */
 export interface Given {
   /** With another issuer than the operator. What the operator has parsed of the Secret. Absent until that is a usable certificate. */
   readonly issued?: Secret;
@@ -37,7 +38,7 @@ type Reference = NonNullable<Client['revocationListSecret']>;
 /** Reads a Secret in the namespace of the cluster. */
 type Read = (name: string) => Promise<Secret | undefined>;
 
-/** What the Secrets are held against. */
+/** What the user's Secrets are validated against. */
 export interface Situation {
   readonly cluster: EtcdCluster;
   readonly now: number;
@@ -123,11 +124,14 @@ const filesIn = (data: SecretData) => ({
   'ca.crt': fileIn(data, 'ca.crt'),
 });
 
-/** For example because its CA has ended. */
+/** Whether clients reject the certificate that members show, for example because its CA has expired. */
 const isRefused = (shown: SecretData, now: number): boolean =>
   'why' in readServerFiles(filesIn(shown), { now, names: [], known: '' });
 
-/** The operator looks for the first name. Applications with `status.endpoint` keep the second one for as long as the old certificate lasts. */
+/**
+ * The DNS names that a new certificate must have. The operator looks for the first. Applications with `status.endpoint` keep the second one for as long as the
+ * old certificate lasts.
+ */
 function namesInUse({ cluster: { metadata }, domain, shown, now }: Situation): readonly string[] {
   const service = `${metadata?.name ?? ''}-client.${metadata?.namespace ?? ''}.svc`;
   const certificate = decode(shown, 'tls.crt');
@@ -166,7 +170,7 @@ async function authoritiesOf(wanted: readonly Reference[], read: Read, situation
 
 const kibibyte = 1024;
 
-/** The CAs are annotations of the Pod, which can have 256 KiB together. Ours, and those of other tools, need some of that. */
+/** The bytes that trusted CAs can take. They are annotations of the Pod, which can have 256 KiB together. Ours, and those of other tools, need some. */
 function roomIn({ spec: { pod, inheritedMetadata } }: EtcdCluster): number {
   const ofUsers = Object.entries({ ...inheritedMetadata?.annotations, ...pod?.annotations }).flat();
   return Math.max(0, (256 - 12) * kibibyte - Buffer.byteLength(ofUsers.join('')));
@@ -175,7 +179,7 @@ function roomIn({ spec: { pod, inheritedMetadata } }: EtcdCluster): number {
 const tooMany = (bytes: number, room: number): string =>
   `The CAs of \`tls.client.trustedCAs\` have ${String(Math.ceil(bytes / kibibyte))} KiB, and a Pod has room for ${String(Math.floor(room / kibibyte))} KiB. List only the CAs that issue certificates for your clients.`;
 
-/** The operator 0.1.0 published also CAs that no Pod can have. Then those count that a running member has, so that none restarts. */
+/** If the published CAs fit into no Pod, as the operator 0.1.0 allowed: those that a running member has, so that none restarts. */
 function thatFit({ published, pods, own }: Situation, room: number): Pick<Given, 'trustedCAs'> {
   if (published.length <= room + 8 * kibibyte) return {};
   const [running = ''] = pods.flatMap(({ metadata }) => metadata?.annotations?.[annotations.clientAuthorities] ?? []);

@@ -1,14 +1,15 @@
-// The operator is not allowed to watch Secrets. So between two passes it reads those that the spec names, and nothing else.
+// The operator is not allowed to watch Secrets. So between two full reconciles it polls those that the spec names, and nothing else.
 import { orAbsent } from '../../kube/absent.ts';
 import { secrets } from '../../kube/objects.ts';
 import type { PassSources } from '../runtime/passes.ts';
 import { versionOf, type Versions } from './given.ts';
 
+/** Which Secrets to poll between two full reconciles, how often, and until when. */
 export interface Glance {
-  /** As the last pass has read them. */
+  /** Their versions, as the last reconcile has read them. */
   readonly given: Versions;
   readonly everyMs: number;
-  /** When a pass is due in any case; milliseconds since the epoch. */
+  /** When a full reconcile is due in any case; milliseconds since the epoch. */
   readonly until: number;
 }
 
@@ -17,8 +18,9 @@ interface Ports extends PassSources {
   readonly pass: (key: string) => Promise<Glance | undefined>;
 }
 
+/** Wraps the reconcile: while the polled Secrets are unchanged and none is due, it is skipped. */
 export function glances({ kube, now, later, pass }: Ports) {
-  /** `running`: a pass has begun, and nothing has changed since. */
+  /** `running`: a reconcile has begun, and nothing has changed since. */
   const known = new Map<string, Glance | 'running'>();
   const isAsBefore = async (key: string, { given, until }: Glance): Promise<boolean> => {
     const [namespace = ''] = key.split('/');
@@ -29,7 +31,7 @@ export function glances({ kube, now, later, pass }: Ports) {
   };
   const next = (key: string, { everyMs, until }: Glance) => later(key, Math.min(everyMs, until - now()));
   return {
-    /** Something else has changed, so a whole pass follows. */
+    /** Something else has changed, so a full reconcile follows. */
     forget: (key: string): void => void known.delete(key),
     glanceOrPass: async (key: string): Promise<void> => {
       const before = known.get(key);

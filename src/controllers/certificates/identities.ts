@@ -7,12 +7,12 @@ import { secrets } from '../../kube/objects.ts';
 import { decode } from '../../pki/secret-data.ts';
 import { loginsFor } from './logins.ts';
 
-/** One read serves all members that are asked at the same time. */
+/** How long a read is reused: it serves all members that are asked at the same time. */
 const keptMs = 10_000;
 
 /**
- * The controller of certificates writes a deleted Secret again, but only in its next pass, up to five minutes later. Until then, the last
- * certificate still works.
+ * How long the last certificate stands in for a deleted Secret. The certificates controller writes that again, but only in its next reconcile, up to five
+ * minutes later.
  */
 const lastMs = 3_600_000;
 

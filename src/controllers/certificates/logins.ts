@@ -10,7 +10,7 @@ import type { Kube } from '../../kube/kube.ts';
 import { secrets } from '../../kube/objects.ts';
 import { passwordIn } from '../../values/password.ts';
 
-/** `certificate`: the Secret with the certificate of the operator, as `namespace/name`. The user root only stands in. */
+/** Reads the operator's password, and root's as a fallback. `certificate`: the Secret with the certificate of the operator, as `namespace/name`. */
 export async function loginsFor(kube: Kube, certificate: string): Promise<readonly Login[]> {
   const [namespace = '', secret = ''] = certificate.split('/');
   const name = secret.slice(0, -tlsNames('').operator.length);

@@ -49,7 +49,7 @@ export interface CertificateSources extends UserScopes {
   readonly now: () => number;
   /** The DNS domain of the Kubernetes cluster. */
   readonly domain: string;
-  /** Default: each pass lists the EtcdOperations of the namespace. */
+  /** Default: each reconcile lists the EtcdOperations of the namespace. */
   readonly operations?: OpenOperations;
   /** The name of the CA whose certificate a member shows. Undefined if the member does not answer. */
   readonly issuerAt: (host: string, port: number) => Promise<string | undefined>;
@@ -58,12 +58,13 @@ export interface CertificateSources extends UserScopes {
   readonly last: Cache<Stored['leaves']>;
 }
 
+/** An observation with the stored Secrets, and the versions of those that the user provides. */
 export interface ObservedWithKeys extends Seen {
   /** The Secrets that the spec names. */
   readonly given: Versions;
 }
 
-/** Undefined if the cluster does not exist, is being deleted, or needs no certificates. */
+/** Reads everything about a cluster's certificates. Undefined if the cluster does not exist, is being deleted, or needs no certificates. */
 export async function observeCertificates(
   sources: CertificateSources,
   at: Required<Name>,
@@ -162,7 +163,7 @@ const seenOf = (cluster: EtcdCluster, leaves: Stored['leaves']): ObservedCertifi
     ),
   );
 
-/** Certificates of this cluster whose Secret was deleted since the last pass. */
+/** Certificates of this cluster whose Secret was deleted since the last reconcile. */
 const lostOf = (cluster: EtcdCluster, last: Stored['leaves'] = {}, found: Stored['leaves']): Stored['leaves'] =>
   Object.fromEntries(
     Object.entries(last).filter(
@@ -208,7 +209,7 @@ async function rotationOf(
   return asked.length === 0 ? {} : { rotationAskedAt: Math.max(...asked) };
 }
 
-/** Only where the spec needs cert-manager: without it, Kubernetes does not know this kind. */
+/** Reads the Certificate, but only where the spec needs cert-manager: without it, Kubernetes does not know this kind. */
 const requestOf = async (kube: Kube, { metadata, spec }: EtcdCluster): Promise<Request | undefined> =>
   spec.tls?.client.issuer.type === 'CertManager'
     ? orAbsent(
@@ -225,7 +226,7 @@ async function clusterWithTLS(kube: Kube, at: Required<Name>): Promise<EtcdClust
 
 const uidOf = ({ metadata }: KubeObject): string => metadata?.uid ?? '';
 
-/** A member that is about to get a Pod possibly gets one with earlier CAs. A member that was removed gets none. */
+/** The PVCs of members that are about to get a Pod, possibly one with earlier CAs. A member that was removed gets none. */
 const withoutPod = (all: readonly KubeObject[], running: readonly KubeObject[]): readonly KubeObject[] =>
   all.filter(
     ({ metadata }) =>
@@ -259,7 +260,7 @@ interface Around extends Pick<ObservedCertificates, 'leaves'> {
   readonly given: Given;
 }
 
-/** Without the ConfigMap, the Pods say which CAs their members trust. CAs of the spec are not ours. */
+/** The operator's CAs that members use now. Without the ConfigMap, the Pods say which ones they trust. CAs of the spec are not ours. */
 function inUse(side: Side, { published, pods: running, leaves, given: { trustedCAs = '' } }: Around): InUse {
   const known = published?.bundles[side] ?? joined(...bundlesOf(running, side));
   return {
@@ -271,7 +272,7 @@ function inUse(side: Side, { published, pods: running, leaves, given: { trustedC
   };
 }
 
-/** Each connection is a line in the log of a member, so the operator connects only before it forgets a CA. */
+/** The issuers of the certificates that members show. Each connection is a line in a member's log, so it connects only before it drops a former CA. */
 async function shownBy(
   { issuerAt, now }: CertificateSources,
   all: readonly Pod[],

@@ -34,7 +34,7 @@ export interface ObservedCertificates {
   /** What the ConfigMap says of both. */
   readonly reported: readonly string[];
   readonly askedPerson: boolean;
-  /** The ConfigMap says that Kubernetes has refused an earlier pass. */
+  /** The ConfigMap says that Kubernetes has refused an earlier reconcile. */
   readonly wasRefused?: true;
   /** What else the ConfigMap has. Absent until it has a CA. */
   readonly published?: Published;
@@ -59,6 +59,7 @@ export interface ObservedCertificates {
   readonly taken: readonly string[];
 }
 
+/** The CAs and the issuer in the Secret of one EtcdUser, by its status. */
 export interface UserSecret {
   /** A hash of the CAs in it. */
   readonly authorities: string;
@@ -68,6 +69,7 @@ export interface UserSecret {
   readonly changedAt: number;
 }
 
+/** A canary in progress: one member serves the next certificate before the others. */
 export interface Trial {
   readonly member: string;
   /** Was written when the trial began. */
@@ -83,6 +85,7 @@ export interface FailedTrial {
   readonly why: string;
 }
 
+/** A member, with the result of a new TLS connection to it. */
 export interface MemberTried {
   readonly name: string;
   /** Its Pod mounts a Secret for trials. */
@@ -110,6 +113,7 @@ export interface AuthoritySeen extends Authority {
   readonly owners: readonly string[];
 }
 
+/** The Secret of a leaf certificate, without its key. */
 export interface LeafSeen {
   /** Absent if the Secret has none, or another key. */
   readonly certificate?: CertificateFacts;
@@ -119,10 +123,11 @@ export interface LeafSeen {
   readonly bundle: string;
   /** When the operator last changed the Secret; milliseconds since the epoch. */
   readonly writtenAt: number;
-  /** As in Observed. */
+  /** As in `ObservedCertificates`. */
   readonly revocationList?: string;
 }
 
+/** What the trust ConfigMap says: the CA bundles that members are to trust, the first expiry, and the users with certificates. */
 export interface Published {
   readonly bundles: Readonly<Record<Side, string>>;
   readonly endsAt: string | undefined;

@@ -23,6 +23,7 @@ import {
   type WantedLeaf,
 } from './wanted.ts';
 
+/** A step that gives a Secret its next certificate and key. */
 export type NextPair =
   | { readonly kind: 'Issue'; readonly leaf: WantedLeaf; readonly why: Renewal }
   /** Copies the certificate of another issuer. */
@@ -44,7 +45,7 @@ export type CertificateStep =
   | { readonly kind: 'Delete'; readonly leaf: WantedLeaf }
   | { readonly kind: 'Publish'; readonly published: Published; readonly problems: readonly string[] };
 
-/** Steps that do not depend on each other. Empty: nothing to do. */
+/** The next steps, which do not depend on each other. Empty: nothing to do. */
 export function planCertificates(o: ObservedCertificates): readonly CertificateStep[] {
   const sides = sidesInUse(o.cluster);
   if (o.taken.some((object) => !isForUser(o.cluster, object))) return publishIfChanged(o, o.published);
@@ -60,7 +61,7 @@ export function planCertificates(o: ObservedCertificates): readonly CertificateS
   return groups.find((steps) => steps.length > 0) ?? [];
 }
 
-/** A user is noted before it gets a certificate. So the operator finds each certificate again that it has to delete. */
+/** The leaf certificates to maintain. A user is published before it gets one, so the operator finds each certificate again that it has to delete. */
 const leavesInUse = (o: ObservedCertificates): readonly WantedLeaf[] =>
   wantedLeaves(o.cluster, o.domain)
     .filter(({ side }) => sidesInUse(o.cluster).includes(side))
@@ -94,8 +95,8 @@ const isAsked = ({ rotationAskedAt = 0 }: ObservedCertificates, { issuer }: Auth
   issuer !== undefined && createdAt(issuer) < rotationAskedAt;
 
 /**
- * Applications get the next CA in the Secret with their certificate. Many read it only when they start. So they have as long as a certificate
- * is valid, but not when a key is lost, or possibly stolen. Both sides change together, because members restart for each change.
+ * Whether applications have had time to load the next CA, which they get in the Secret with their certificate. Many read it only when they start. So they have
+ * as long as a certificate is valid, but not when a key is lost, or possibly stolen. Both sides change together, because members restart for each change.
  */
 function isNextKnown(o: ObservedCertificates, side: Side): boolean {
   const { issuer, next, former } = o.authorities[side];
@@ -106,14 +107,20 @@ function isNextKnown(o: ObservedCertificates, side: Side): boolean {
   return isWritten(o, side, next) && o.now - createdAt(next) >= (isUrgent ? readMs : Math.min(durationOf(o), knownMs));
 }
 
-/** Half a year. Otherwise certificates of two years would end with the former CA before the next CA issues any. */
+/**
+ * The longest wait for applications to load the next CA: half a year. Otherwise certificates of two years would expire with the former CA before the next CA
+ * issues any.
+ */
 const knownMs = 4_380 * 3_600_000;
 
 const isWritten = (o: ObservedCertificates, side: Side, next: CertificateFacts): boolean =>
   haveRead(o) &&
   (side === 'peer' || certificatesIn(o.leaves.client?.bundle ?? '').some(({ digest }) => digest === next.digest));
 
-/** Kubelets and applications read a new certificate a while after it was written. What members show is also seen. */
+/**
+ * Whether anybody possibly still uses a certificate of a former CA. Kubelets and applications read a new one a while after it was written. What members show is
+ * also probed.
+ */
 function isFormerInUse(o: ObservedCertificates, side: Side): boolean {
   const { former } = o.authorities[side];
   const isOld = (issuer: string | undefined) => former.some(({ subject }) => subject === issuer);
@@ -147,13 +154,13 @@ function leafSteps(o: ObservedCertificates, leaf: WantedLeaf): readonly Certific
 const hasBundle = (o: ObservedCertificates, leaf: WantedLeaf, found: LeafSeen | undefined): boolean =>
   found === undefined || (found.bundle === besideLeaf(o, leaf) && hasRevocationList(o, leaf, found));
 
-/** Undefined: members keep the certificate that they show their clients. */
+/** The step that gives members their next server certificate. Undefined: they keep the one that they show their clients. */
 export function nextForMembers(o: ObservedCertificates): NextPair | undefined {
   const leaf = serverLeaf(o.cluster, o.domain);
   return isGiven(o, leaf) ? copy(o, leaf) : issue(o, leaf);
 }
 
-/** Until the next CA is trusted, the certificates of the lost one stay. Without them, no Pod could start. */
+/** Whether a deleted certificate must be written again because its CA is lost too. Until the next CA is trusted, no Pod could start without it. */
 const isLostWithCA = (o: ObservedCertificates, leaf: WantedLeaf): boolean =>
   !isGiven(o, leaf) && o.authorities[leaf.side].issuer === undefined && o.lost.includes(leaf.name);
 
@@ -173,24 +180,24 @@ function issue(o: ObservedCertificates, leaf: WantedLeaf): NextPair | undefined 
   return why && { kind: 'Issue', leaf, why };
 }
 
-/** Many applications read the CAs only when they start. So members show a certificate of the former CA for as long as possible. */
+/** The former CA, while members should still show its certificate: for as long as possible, since many applications read CAs only when they start. */
 function formerIssuer({ now, authorities: { client }, leaves: { server } }: ObservedCertificates): string | undefined {
   const issuer = server?.certificate?.issuer;
   const isFormer = client.former.some(({ subject }) => subject === issuer);
   return isFormer && now < (client.formerUntil ?? 0) ? issuer : undefined;
 }
 
-/** A list that was deleted still counts. */
+/** Whether the server Secret has the current revocation list. A list that was deleted still counts. */
 const hasRevocationList = ({ revocationList }: ObservedCertificates, { name }: WantedLeaf, found: LeafSeen): boolean =>
   name !== 'server' || revocationList === undefined || found.revocationList === revocationList;
 
-/** When the next wait for readers ends, if there is one; milliseconds since the epoch. */
+/** When the next wait for kubelets and applications to read a Secret ends, if there is one; milliseconds since the epoch. */
 export function readersReadyAt(o: ObservedCertificates): number | undefined {
   const { peer, client } = o.authorities;
   return nextReadAt(o, [peer.next, client.next].filter((next) => next !== undefined).map(createdAt));
 }
 
-/** Clients know the CA of the new certificate before members show it. After its end, the former certificate is of no use to clients. */
+/** Copies another issuer's certificate once clients know its CA. Or at once if the former one has expired: it is of no use to clients. */
 function copy(o: ObservedCertificates, leaf: WantedLeaf): NextPair | undefined {
   const { now, issued, leaves } = o;
   const shown = leaves.server?.certificate;
@@ -200,7 +207,7 @@ function copy(o: ObservedCertificates, leaf: WantedLeaf): NextPair | undefined {
   return isUseless || isKnown ? { kind: 'Copy', leaf } : undefined;
 }
 
-/** The same, or about to end before the one that members show: somebody has restored an older Secret. */
+/** Whether the issued certificate is the same, or about to expire before the one that members show: somebody has restored an older Secret. */
 function isNoBetter({ certificate: next, files }: LeafSeen, shown: LeafSeen | undefined, now: number): boolean {
   const before = shown?.certificate;
   const endsEarlier = next !== undefined && before !== undefined && next.endsAt < before.endsAt;
@@ -225,7 +232,7 @@ export function besideLeaf(o: ObservedCertificates, { side }: WantedLeaf): strin
 /** No member uses certificates of this side yet. */
 const isNew = ({ published }: ObservedCertificates, side: Side): boolean => (published?.bundles[side] ?? '') === '';
 
-/** Otherwise, members would restart, and wait for a certificate that does not exist. */
+/** Whether a new side still lacks a certificate. If it were published, members would restart, and wait for a certificate that does not exist. */
 const isIncomplete = (o: ObservedCertificates, side: Side): boolean =>
   isNew(o, side) && leavesInUse(o).some((leaf) => leaf.side === side && o.leaves[leaf.name]?.certificate === undefined);
 
@@ -236,11 +243,11 @@ const nothing: Published = {
   users: [],
 };
 
-/** Members keep the former certificate of another issuer. Its root CA has another name than the CA that issued it. */
+/** Whether members keep the former certificate of another issuer. Its root CA has another name than the CA that issued it. */
 const isKept = (o: ObservedCertificates): boolean =>
   isGiven(o, { name: 'server' }) && o.issued?.certificate?.digest !== o.leaves.server?.certificate?.digest;
 
-/** Problems are published also while there is no certificate: often they are the cause. */
+/** The step that updates the trust ConfigMap, if needed. Problems are published also while there is no certificate: often they are the cause. */
 function publish(o: ObservedCertificates, sides: readonly Side[]): readonly CertificateStep[] {
   return publishIfChanged(o, publishable(o, sides) ?? o.published);
 }
@@ -253,7 +260,7 @@ function publishIfChanged(o: ObservedCertificates, published = nothing): readonl
   return isTaken || isCurrent ? [] : [{ kind: 'Publish', published, problems }];
 }
 
-/** Undefined while something is missing. */
+/** What the trust ConfigMap should say. Undefined while something is missing. */
 function publishable(o: ObservedCertificates, sides: readonly Side[]): Published | undefined {
   const bundleOf = (side: Side) =>
     sides.includes(side) && !isIncomplete(o, side) ? (trustOf(o, side) ?? o.published?.bundles[side]) : '';
@@ -264,7 +271,7 @@ function publishable(o: ObservedCertificates, sides: readonly Side[]): Published
   return { bundles: { peer, client }, endsAt: firstEnd(o, sides), trustingSince: trustingSince(o, sides), users };
 }
 
-/** While members have other CAs than they are to trust, the earlier answer stays. */
+/** When the oldest trusted CA was created. While members have other CAs than they are to trust, the earlier answer stays. */
 function trustingSince(o: ObservedCertificates, sides: readonly Side[]): string | undefined {
   const wanted = (side: Side) => certificatesIn(trustOf(o, side) ?? '').map(({ digest }) => digest);
   const isCurrent = sides.every((side) => o.trusted[side].every((digests) => same(digests, wanted(side))));
@@ -276,7 +283,7 @@ function trustingSince(o: ObservedCertificates, sides: readonly Side[]): string 
   return trusted.length === 0 ? undefined : rfc3339(Math.min(...trusted.map(createdAt)));
 }
 
-/** The next renewal is before that, so only a certificate that cannot be renewed ever gets there. */
+/** The earliest expiry of a certificate or CA. The next renewal is before that, so only a certificate that cannot be renewed ever gets there. */
 function firstEnd(o: ObservedCertificates, sides: readonly Side[]): string | undefined {
   const leaves = leavesInUse(o).flatMap(({ name }) => endOf(o.leaves[name]));
   const authorities = sides.flatMap((side) => o.authorities[side].issuer?.endsAt ?? []);
@@ -287,7 +294,7 @@ function firstEnd(o: ObservedCertificates, sides: readonly Side[]): string | und
 const endOf = (leaf: LeafSeen | undefined): readonly number[] =>
   leaf?.certificate === undefined ? [] : [leaf.certificate.endsAt];
 
-/** After `tls` is removed from the spec, members need certificates until they have restarted. */
+/** The default lifetimes. After `tls` is removed from the spec, members need certificates until they have restarted. */
 const { duration, renewBefore } = specDefaults.properties.tls.properties;
 
 export const durationOf = ({ cluster: { spec } }: ObservedCertificates): number =>

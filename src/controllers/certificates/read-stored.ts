@@ -62,6 +62,6 @@ async function formerLeaves(
   return found.flat();
 }
 
-/** An earlier cluster with this name left the CA together with its PVCs. */
+/** Whether the operator made this object for a cluster of this name. Not by UID: an earlier such cluster left the CA together with its PVCs. */
 export const isOurs = (cluster: string, { metadata }: KubeObject): boolean =>
   metadata?.labels?.[labels.managedBy] === 'etcd-operator' && metadata.labels[labels.cluster] === cluster;

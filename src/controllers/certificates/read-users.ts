@@ -10,7 +10,7 @@ import type { ObservedCertificates } from './observed.ts';
 import { secretsOfUsers } from './readers.ts';
 import { certificateUsers, userLeaf } from './wanted.ts';
 
-/** An operator that is not allowed to list them has written no Secret for them. */
+/** Adds the state of the EtcdUsers' Secrets while the CAs change. An operator that is not allowed to list them has written no Secret for them. */
 export async function withUsers(
   { kube, ...scopes }: UserScopes & { readonly kube: Kube },
   seen: ObservedCertificates,
@@ -24,7 +24,10 @@ export async function withUsers(
   return { ...o, users: secretsOfUsers(o.cluster, all) };
 }
 
-/** The first one keeps a name. So a certificate that exists is renewed, and only a new one needs the notes. */
+/**
+ * Adds the new user certificates whose name an EtcdUser holds. The first one keeps a name, so a certificate that exists is renewed, and only a new one needs
+ * the notes.
+ */
 async function withWithheld(kube: Kube, o: ObservedCertificates): Promise<ObservedCertificates> {
   const { namespace = '', name = '' } = o.cluster.metadata ?? {};
   const missing = certificateUsers(o.cluster)

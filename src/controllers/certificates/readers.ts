@@ -11,10 +11,10 @@ import type { ObservedCertificates, UserSecret } from './observed.ts';
 /** Kubelets and applications read changed Secrets within this time. */
 export const readMs = 600_000;
 
-/** A tenant can keep the operator from its Secret. That must not keep a stolen CA trusted. */
+/** The longest wait for the Secrets of EtcdUsers. A tenant can keep the operator from its Secret, and that must not keep a stolen CA trusted. */
 const patienceMs = 6 * 3_600_000;
 
-/** By their status, because a tenant can edit its Secret. A user that has lost its delegation has no say. */
+/** The state of each EtcdUser's Secret, by its status, because a tenant can edit the Secret. A user that has lost its delegation does not count. */
 export const secretsOfUsers = (cluster: EtcdCluster, all: readonly EtcdUser[]): readonly UserSecret[] =>
   all
     .filter((user) =>
@@ -28,6 +28,7 @@ export const secretsOfUsers = (cluster: EtcdCluster, all: readonly EtcdUser[]): 
       changedAt: milliseconds(caChangeTime) || 0,
     }));
 
+/** Whether all applications have had time to load the current client CAs and certificates. */
 export function haveRead({ now, leaves: { client }, authorities, users = [] }: ObservedCertificates): boolean {
   if (client === undefined || now - client.writtenAt < readMs) return false;
   // Without a key, some users can follow only after the next step.
@@ -39,7 +40,7 @@ export function haveRead({ now, leaves: { client }, authorities, users = [] }: O
   );
 }
 
-/** When the next wait for readers ends, if there is one; milliseconds since the epoch. `nextAt`: when the next CAs were created. */
+/** When the next wait for a Secret to be read ends, if there is one; milliseconds since the epoch. `nextAt`: when the next CAs were created. */
 export function nextReadAt(
   { now, leaves, users = [] }: ObservedCertificates,
   nextAt: readonly number[],

@@ -1,5 +1,5 @@
-// One pass over the certificates of a cluster: observe → plan → act. The ConfigMap that it publishes is the report: the cluster controller
-// puts it into the status. So this controller has no status to write, and does not use `runPass`.
+// One reconcile of the certificates of a cluster: observe → plan → act. The ConfigMap that it publishes is the report: the cluster controller puts it into the
+// status. So this controller has no status to write, and does not use `runReconcile`.
 import { etcdClusters } from '../../crd/kinds.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { disposition, isInEndingNamespace, isRefusal } from '../../errors.ts';
@@ -18,18 +18,18 @@ import type { Side } from './wanted.ts';
 
 export type CertificatePorts = PassPorts<CertificateSources>;
 
-/** Certificates are renewed weeks before their end. A person can change or delete a Secret, and the operator does not watch Secrets. */
+/** Time between idle reconciles. Certificates are renewed weeks before they expire, but a person can change or delete a Secret, and no watch tells. */
 const idleMs = 300_000;
-/** A client that the list refuses must not connect for long. And time ends some problems. */
+/** The same with a revocation list or a problem: a revoked client must not connect for long, and time ends some problems. */
 const listMs = 60_000;
-/** Somebody corrects the Secret now. */
+/** Poll interval while there is a problem: somebody corrects the Secret now. */
 const problemMs = 10_000;
-/** Somebody renews a Secret that the spec names, and waits for the result. */
+/** Poll interval for Secrets that the spec names: somebody renews one, and waits for the result. */
 const givenMs = 30_000;
-/** A member that tries a bad certificate refuses clients for this long. */
+/** Poll interval during a trial. A member that tries a bad certificate refuses clients for this long. */
 const trialMs = 1_000;
 
-/** `key` is `namespace/name`. A throw makes the queue back off. Resolves to what the next passes can confine themselves to. */
+/** Reconciles the cluster `namespace/name`. A throw makes the queue back off. Resolves to the Secrets to poll until the next full reconcile. */
 export async function reconcileCertificates(ports: CertificatePorts, key: string): Promise<Glance | undefined> {
   const [namespace = '', name = ''] = key.split('/');
   const seen = await observeCertificates(ports.sources, { namespace, name }).catch((error: unknown) =>
@@ -47,7 +47,7 @@ export async function reconcileCertificates(ports: CertificatePorts, key: string
 }
 
 function rest(ports: CertificatePorts, key: string, { observed: o, given }: ObservedWithKeys): Glance | undefined {
-  // The ConfigMap for them belongs to others.
+  // Problems that are still unreported: the ConfigMap for them belongs to others.
   tellProblems(ports, o);
   const soonMs = nextLookAtMembers(o);
   if (soonMs !== undefined) {
@@ -62,7 +62,7 @@ function rest(ports: CertificatePorts, key: string, { observed: o, given }: Obse
   return { given, until, everyMs: hasProblem ? problemMs : givenMs };
 }
 
-/** During a trial, and while the next certificate waits for a member that answers. */
+/** When to connect to members again: during a trial, and while the next certificate waits for a member that answers. */
 function nextLookAtMembers({ trial, members }: ObservedCertificates): number | undefined {
   if (trial !== undefined) return trialMs;
   return members.length > 0 && members.every(({ connection }) => connection.kind !== 'Answered')
@@ -70,7 +70,7 @@ function nextLookAtMembers({ trial, members }: ObservedCertificates): number | u
     : undefined;
 }
 
-/** Without access to Secrets, certificates end one day. So the status says so now: the ConfigMap takes the words there. */
+/** Reports a refusal in an Event and, through the ConfigMap, in the status; then rethrows. Without access to Secrets, certificates expire one day. */
 async function reportRefusal(
   { sources, kube, onNews }: CertificatePorts,
   at: Required<Name>,
@@ -86,12 +86,12 @@ async function reportRefusal(
   throw error;
 }
 
-/** A message has room for the name and the numbers of a quota only without this. */
+/** Matches the start of a quota error. A message has room for the name and the numbers of the quota only without it. */
 const beforeQuota = /^.*?(?=exceeded quota)/;
 
 const trustOf = ({ namespace, name }: Required<Name>): Name => ({ namespace, name: tlsNames(name).trust });
 
-/** Resolves to false if there was nothing to do. */
+/** Plans and executes the next steps. Resolves to false if there was nothing to do. */
 async function actOnCertificates(ports: CertificatePorts, seen: ObservedWithKeys): Promise<boolean> {
   const { kube, mayWrite, onNews } = ports;
   const { cluster } = seen.observed;
@@ -115,7 +115,7 @@ function tellProblems({ onNews }: CertificatePorts, { cluster, problems, reporte
 
 const failed = (message: string): Told => ({ type: 'Warning', reason: 'CertificatesFailed', message });
 
-/** A trial that has failed is a problem, which has its own Event. */
+/** The Event for a step of a trial. A trial that has failed is a problem, which has its own Event. */
 function newsOfTrial(step: CertificateStep): Told | undefined {
   const issued = (message: string): Told => ({ type: 'Normal', reason: 'CertificateIssued', message });
   if (step.kind === 'BeginTrial') return issued(`${step.member} tries the new certificate for clients first.`);

@@ -1,4 +1,4 @@
-// The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `Stored`, which is never logged.
+// The Secrets and the ConfigMap with certificates, as Kubernetes stores them. Keys stay in `StoredCertificates`, which is never logged.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import { annotations, labels } from '../../crd/labels.ts';
 import type { ConfigMap, KubeObject, ObjectMeta, Pod, Secret } from '../../kube/objects.ts';
@@ -17,11 +17,11 @@ import type { AuthoritySeen, LeafSeen, Owner, Published } from './observed.ts';
 import type { Request } from './cert-manager.ts';
 import type { LeafName, Side } from './wanted.ts';
 
-/** By what they are for. Absent where there is no Secret. */
+/** The raw objects, with their keys, by what they are for. Absent where there is no Secret. */
 export interface Stored {
   readonly authorities: Readonly<Partial<Record<Side, Secret>>>;
   readonly leaves: Readonly<Partial<Record<LeafName, Secret>>>;
-  /** Deleted since the last pass. */
+  /** Deleted since the last reconcile. */
   readonly lost: Readonly<Partial<Record<LeafName, Secret>>>;
   readonly trust?: ConfigMap;
   /** From another issuer than the operator. */
@@ -33,7 +33,7 @@ export interface Stored {
   readonly trial?: { readonly member: string; readonly secret: Secret } | undefined;
 }
 
-/** What members have now, whatever the Secret of the CA says. */
+/** The CAs that members have now, whatever the Secret of the CA says. */
 export interface InUse {
   /** The CAs that members trust, as PEM. */
   readonly bundle: string;
@@ -43,7 +43,7 @@ export interface InUse {
   readonly issuer: string | undefined;
 }
 
-/** If the Secret is lost, damaged or changed, members still need the CAs that are in use. */
+/** Reads the state of a CA from its Secret. If that is lost, damaged or changed, members still need the CAs that are in use. */
 export function authoritySeen(secret: Secret | undefined, inUse: InUse): AuthoritySeen {
   const { metadata, data } = secret ?? {};
   const [issuer, next] = [pairIn(data, 'tls'), pairIn(data, 'next')].map(factsOf);
@@ -67,7 +67,7 @@ export function authoritySeen(secret: Secret | undefined, inUse: InUse): Authori
   });
 }
 
-/** Only a CA that every member trusts issues certificates. */
+/** Whether every member trusts the CA. Only such a CA issues certificates. */
 const isTrusted = (issuer: CertificateFacts | undefined, { trusted }: InUse): boolean =>
   issuer === undefined || trusted.every((digests) => digests.includes(issuer.digest));
 
@@ -91,7 +91,7 @@ export const ownerOf = ({ apiVersion, kind }: Pick<Owner, 'apiVersion' | 'kind'>
   uid: object.metadata?.uid ?? '',
 });
 
-/** Kubernetes is about to delete what an earlier cluster with this name left. */
+/** Whether this very cluster owns the object. Kubernetes is about to delete what an earlier cluster with this name left. */
 export const isOwnedBy = (cluster: EtcdCluster, { metadata }: KubeObject): boolean =>
   metadata?.ownerReferences?.some(({ uid }) => uid === cluster.metadata?.uid) === true;
 
@@ -111,7 +111,7 @@ export function leafIn({ metadata, data }: Secret): LeafSeen {
   });
 }
 
-/** Undefined if the ConfigMap has no CA: then it only has problems. */
+/** Parses the trust ConfigMap. Undefined if it has no CA: then it only has problems. */
 export function publishedIn({ metadata, data = {} }: ConfigMap): Published | undefined {
   const notes = metadata?.annotations ?? {};
   const { 'peer-ca.crt': peer = '', 'client-ca.crt': client = '' } = data;
@@ -127,7 +127,7 @@ export function publishedIn({ metadata, data = {} }: ConfigMap): Published | und
 export const problemsIn = ({ metadata }: ConfigMap): readonly string[] =>
   (metadata?.annotations?.[annotations.certificateProblems] ?? '').split('\n').filter((line) => line !== '');
 
-/** What Kubernetes has said to the last pass. Empty if nothing was refused. */
+/** The refusal that Kubernetes gave the last reconcile. Empty if nothing was refused. */
 export const refusalIn = ({ metadata }: ConfigMap): string =>
   metadata?.annotations?.[annotations.certificateRefusal] ?? '';
 
@@ -136,7 +136,7 @@ export const dataOf = ({ bundles }: Published): Record<string, string> => ({
   'client-ca.crt': bundles.client,
 });
 
-/** Without owners: those differ. */
+/** Name, labels and annotations of a certificate Secret or the trust ConfigMap. Without owners: those differ. */
 export function metadataOf({ metadata, spec }: EtcdCluster, name: string): ObjectMeta {
   const inherited = spec.inheritedMetadata ?? {};
   return {
@@ -153,5 +153,5 @@ export function metadataOf({ metadata, spec }: EtcdCluster, name: string): Objec
   };
 }
 
-/** The whole bundle without repeated certificates. */
+/** Concatenates PEM bundles without repeated certificates. */
 export const joined = (...bundles: readonly string[]): string => [...new Set(bundles.flatMap(blocksIn))].join('');

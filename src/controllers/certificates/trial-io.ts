@@ -1,6 +1,6 @@
-// The reads and writes of a trial. The Secret of the trial is its only note, and belongs to the Pod of the member.
-// Pods of the operator 0.1.0 mount only the Secret of all members. Then that one gets the certificate, only the kubelet of one member hears of
-// it at once, and the Secret of the trial keeps the way back.
+// The reads and writes of a certificate trial (canary). The Secret of the trial is its only record, and belongs to the Pod of the member.
+// Pods of the operator 0.1.0 mount only the Secret of all members. Then that one gets the certificate, only the kubelet of one member hears of it at once, and
+// the Secret of the trial keeps the former certificate for a rollback.
 import { annotations } from '../../crd/labels.ts';
 import { tlsNames } from '../../crd/tls-names.ts';
 import { Bug, KubeError } from '../../errors.ts';
@@ -70,7 +70,7 @@ function failedIn(note = ''): FailedTrial | undefined {
 
 const noteOf = ({ at: time, of, member, why }: FailedTrial): string => [rfc3339(time), of, member, why].join(' ');
 
-/** During a trial, only its member. */
+/** Opens a new TLS connection to each member. During a trial, only to its member. */
 export function tryMembers(connect: ConnectAnew, { observed, stored }: Seen): Promise<readonly MemberTried[]> {
   const { name = '', namespace = '' } = observed.cluster.metadata ?? {};
   const { data } = { ...stored.leaves.operator };
@@ -114,6 +114,7 @@ const hasCrashed = ({ metadata, status }: Pod): boolean =>
 
 type Pair = Readonly<Record<string, string>>;
 
+/** Gives the next certificate to one member only. */
 export async function beginTrial(kube: Kube, seen: Seen, member: string, pair: Pair): Promise<void> {
   const { cluster, now } = seen.observed;
   const { name } = at(cluster);
@@ -134,12 +135,14 @@ export async function beginTrial(kube: Kube, seen: Seen, member: string, pair: P
   await tellKubelets(kube, [pod], now);
 }
 
+/** Gives the certificate of the trial to all members. */
 export async function passTrial(kube: Kube, seen: Seen): Promise<void> {
   const { cluster, domain } = seen.observed;
   await writeLeaf(kube, seen, serverLeaf(cluster, domain), pairOf(seen.stored.trial?.secret));
   await removeTrial(kube, seen);
 }
 
+/** Rolls the trial back, and records a failure if there was one. */
 export async function endTrial(
   kube: Kube,
   seen: Seen,
@@ -167,7 +170,7 @@ async function removeTrial(kube: Kube, { observed, stored: { trial, members } }:
   await tellKubelets(kube, members, observed.now);
 }
 
-/** Only saves time: each kubelet renews the files of a Pod about once a minute. */
+/** Annotates the Pods, so that their kubelets refresh the mounted Secrets now. Only saves time: each does so about once a minute. So errors are ignored. */
 export async function tellKubelets(kube: Kube, members: readonly Pod[], now: number): Promise<void> {
   const notes = { [annotations.certificateChangedAt]: new Date(now).toISOString() };
   for (const pod of members) {

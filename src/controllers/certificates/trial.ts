@@ -7,7 +7,7 @@ import { hash } from '../../values/hash.ts';
 import type { FailedTrial, MemberTried, ObservedCertificates, Trial } from './observed.ts';
 import { serverLeaf } from './wanted.ts';
 
-/** `D`: the step that would give the next certificate to all members. */
+/** A step of a certificate canary. `D`: the step that would give the next certificate to all members. */
 export type TrialStep<D> =
   | { readonly kind: 'BeginTrial'; readonly member: string; readonly due: D }
   /** All members get the certificate of the trial. */
@@ -20,7 +20,7 @@ const kubeletMs = 90_000;
 const trialMs = 2 * kubeletMs;
 const hourMs = 3_600_000;
 
-/** `dueIn`: what the certificate of the members needs in an observation. Undefined: nothing. */
+/** Puts a trial before the step that changes the members' certificate. `dueIn`: that step for an observation, or undefined if none is due. */
 export function withTrial<D>(
   o: ObservedCertificates,
   dueIn: (o: ObservedCertificates) => D | undefined,
@@ -33,7 +33,7 @@ export function withTrial<D>(
   return isWanted ? judge(o, trial) : { kind: 'EndTrial', member };
 }
 
-/** A quota can refuse the Secret of a trial. That ends the pass, and must not stop other certificates. */
+/** Moves BeginTrial to the end. A quota can refuse the Secret of a trial. That ends the reconcile, and must not stop other certificates. */
 export const trialLast = <S extends { readonly kind: string }>(steps: readonly S[]): readonly S[] =>
   steps.toSorted((a, b) => Number(a.kind === 'BeginTrial') - Number(b.kind === 'BeginTrial'));
 
@@ -48,8 +48,8 @@ function begin<D>(o: ObservedCertificates, due: D): D | TrialStep<D> | undefined
 }
 
 /**
- * Members that are slow, restart or hibernate serve clients again with the certificate that they have. So one of another issuer waits for
- * them. The operator's own are all alike.
+ * Whether all members get the next certificate without a trial. Members that are slow, restart or hibernate serve clients again with the certificate that they
+ * have. So one of another issuer waits for them. The operator's own are all alike.
  */
 function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean {
   if (isAtItsEnd(shown, o.now)) return true;
@@ -57,18 +57,21 @@ function needsNoTrial(o: ObservedCertificates, shown: CertificateFacts): boolean
   return o.issued === undefined || isOverdue(shown, o.now) || isOfNoUse(o);
 }
 
-/** The certificate that members have. Until its kubelet has renewed the files, a member can fail with that of a trial instead. */
+/**
+ * Whether most members fail with the certificate that they have, or there are none. Until its kubelet has renewed the files, a member can fail with that of a
+ * trial instead.
+ */
 function isOfNoUse({ members, owners, now }: ObservedCertificates): boolean {
   if (members.length === 0) return !owners.some(({ kind }) => kind === 'PersistentVolumeClaim');
   const failing = members.filter(({ connection, hasCrashed }) => hasCrashed || connection.kind === 'Refused');
   return 2 * failing.filter(({ changedAt }) => Math.abs(now - changedAt) >= kubeletMs).length > members.length;
 }
 
-/** No time is left for trials that never begin, for example because a quota refuses their Secret. */
+/** Whether no time is left for trials that never begin, for example because a quota refuses their Secret. */
 const isAtItsEnd = ({ startsAt, endsAt }: CertificateFacts, now: number): boolean =>
   endsAt - now < Math.min(hourMs, (endsAt - startsAt) / 10);
 
-/** Members take turns, so that one kubelet that hangs stops no renewal. */
+/** The member that tries the certificate. It rotates with time, so that one kubelet that hangs stops no renewal. */
 function volunteer({ members, now }: ObservedCertificates): MemberTried | undefined {
   const answering = members.filter(({ connection }) => connection.kind === 'Answered');
   const best = answering.some(({ canTryAlone }) => canTryAlone) ? answering.filter((m) => m.canTryAlone) : answering;
@@ -93,10 +96,10 @@ const silent = { kind: 'Silent' } as const;
 const isUrgent = (o: ObservedCertificates, shown: CertificateFacts | undefined): boolean =>
   shown === undefined || (isOverdue(shown, o.now) && failedTrialOf(o) === undefined);
 
-/** Stands for the next certificate. The operator issues another one for each trial, but from the same CA and with the same names. */
+/** Identifies the next certificate. The operator issues another one for each trial, but from the same CA and with the same names. */
 const nextOf = ({ issued, authorities, cluster, domain }: ObservedCertificates): string =>
   issued?.files ?? hash([authorities.client.issuer?.digest, serverLeaf(cluster, domain).names]);
 
-/** Undefined also if the trial was of another certificate than the next one. */
+/** The last failed trial, if it was of the certificate that is still the next one. */
 export const failedTrialOf = (o: ObservedCertificates): FailedTrial | undefined =>
   o.failedTrial?.of === nextOf(o) ? o.failedTrial : undefined;

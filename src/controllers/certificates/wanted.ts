@@ -13,6 +13,7 @@ type FixedName = 'peer' | 'server' | 'operator' | 'client';
 /** `user-NAME`: for a user of etcd. */
 export type LeafName = FixedName | `user-${string}`;
 
+/** A leaf certificate that the cluster needs: its Secret, subject and names. */
 export interface WantedLeaf {
   readonly name: LeafName;
   readonly side: Side;
@@ -40,7 +41,7 @@ export function wantedLeaves(cluster: EtcdCluster, domain: string): readonly Wan
 export const certificateUsers = ({ spec }: EtcdCluster): readonly string[] =>
   (spec.auth?.users ?? []).filter(({ certificate }) => certificate).map(({ name }) => name);
 
-/** etcd takes the common name as the user. */
+/** The client certificate of an etcd user. etcd takes the common name as the user. */
 export const userLeaf = (cluster: string, user: string): WantedLeaf => ({
   name: `user-${user}`,
   side: 'client',
@@ -49,7 +50,7 @@ export const userLeaf = (cluster: string, user: string): WantedLeaf => ({
   names: [],
 });
 
-/** `object`: `Kind/name`. Without the Secret of a user, the cluster still works. */
+/** Whether `object` (`Kind/name`) is the Secret of a user's certificate. Without it, the cluster still works. */
 export const isForUser = ({ metadata }: EtcdCluster, object: string): boolean =>
   object.startsWith(`Secret/${tlsNames(metadata?.name ?? '').user('')}`);
 
@@ -87,7 +88,7 @@ function serverNames(name: string, namespace: string, domain: string): readonly 
   ];
 }
 
-/** A side needs certificates as long as the spec asks for them, or a member still has them. */
+/** The sides that need certificates: as long as the spec asks for them, or a member still has them. */
 export function sidesInUse({ spec: { tls }, status }: Pick<EtcdCluster, 'spec' | 'status'>): readonly Side[] {
   const modes = { peer: [tls?.peer.mode, status?.tls?.peerMode], client: [tls?.client.mode, status?.tls?.clientMode] };
   return sides.filter((side) => modes[side].some((mode) => mode !== undefined && mode !== 'Disabled'));

@@ -10,7 +10,7 @@ import { besideLeaf } from './plan.ts';
 import { metadataOf, type Stored } from './stored.ts';
 import type { WantedLeaf } from './wanted.ts';
 
-/** Only `observed` reaches the plan. The keys in `stored` are for the writes. */
+/** An observation together with the raw Secrets. Only `observed` reaches the plan. The keys in `stored` are for the writes. */
 export interface Seen {
   readonly observed: ObservedCertificates;
   readonly stored: Stored;
@@ -21,7 +21,7 @@ export const pairOf = ({ data }: Partial<Secret> = {}): Record<string, string> =
   'tls.key': decode(data, 'tls.key'),
 });
 
-/** The CAs beside the certificate are for clients that check it. */
+/** Writes the Secret of a leaf certificate, with the CAs for clients that check it. */
 export async function writeLeaf(
   kube: Kube,
   seen: Seen,
@@ -42,7 +42,7 @@ export async function writeLeaf(
   return writeSecret(kube, seen.stored.leaves[leaf.name], metadata, data);
 }
 
-/** Members always have a list: without the file, etcd would refuse every client. */
+/** The `ca.crl` entry of the server Secret. Members always have a list: without the file, etcd would refuse every client. */
 async function revocationList({ observed, stored }: Seen, { name }: WantedLeaf): Promise<Record<string, string>> {
   if (name !== 'server') return {};
   const known = observed.revocationList ?? observed.leaves.server?.revocationList;
@@ -63,7 +63,7 @@ export function writeSecret(
   return kube.create(secrets, { apiVersion: 'v1', kind: 'Secret', type: 'kubernetes.io/tls', metadata, data });
 }
 
-/** Kubernetes deletes the object together with the EtcdCluster. */
+/** Metadata with the EtcdCluster as owner, so that Kubernetes deletes the object together with it. */
 export function ownedMetadata({ observed: { cluster, owners } }: Seen, name: string): ObjectMeta {
   const [owner] = owners;
   return { ...metadataOf(cluster, name), ownerReferences: owner === undefined ? [] : [owner] };
@@ -71,6 +71,7 @@ export function ownedMetadata({ observed: { cluster, owners } }: Seen, name: str
 
 export const at = ({ metadata }: KubeObject) => ({ namespace: metadata?.namespace ?? '', name: metadata?.name ?? '' });
 
+/** Adds the UID and resourceVersion of the object that was read, as preconditions of a patch. */
 export const versionOf = ({ metadata: found }: KubeObject, metadata: ObjectMeta): ObjectMeta => ({
   ...metadata,
   uid: found?.uid ?? '',

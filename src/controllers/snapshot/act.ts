@@ -12,7 +12,7 @@ import { createIdentity, issueIdentity } from './identity.ts';
 import { hasSnapshot } from './others.ts';
 import type { SnapshotPlan, SnapshotStep } from './progress.ts';
 
-/** `snapshot` has the resourceVersion of the last write. */
+/** Executes the steps of a snapshot's plan. `snapshot` has the resourceVersion of the last write. */
 export async function actOnSnapshot(
   { kube, mayWrite }: Writer,
   snapshot: EtcdSnapshot,
@@ -37,7 +37,8 @@ const executeSnapshotStep = (kube: Kube, snapshot: EtcdSnapshot, step: SnapshotS
 };
 
 /**
- * The Secret follows the Pod at once, before the kubelet looks for it. If the operator stops in between, the Pod waits, and the next attempt has both.
+ * Creates the agent's Pod, and at once its Secret, before the kubelet looks for it. If the operator stops in between, the Pod waits, and the next attempt has
+ * both.
  */
 async function createAgent(kube: Kube, step: Extract<SnapshotStep, { kind: 'CreateAgent' }>): Promise<void> {
   const { pod, certificate } = step;
@@ -53,7 +54,7 @@ async function createAgent(kube: Kube, step: Extract<SnapshotStep, { kind: 'Crea
   });
 }
 
-/** A quota or a policy that refuses the ConfigMap stops no snapshot. */
+/** Writes the ConfigMap with the agents' settings. A quota or a policy that refuses it stops no snapshot. */
 async function keepSettings(
   kube: Kube,
   snapshot: EtcdSnapshot,
@@ -68,7 +69,9 @@ async function keepSettings(
   );
 }
 
-/** Reads after the end of this EtcdSnapshot: of two that end together, the later one then finds no other. */
+/**
+ * Deletes the ConfigMap if the cluster has no other EtcdSnapshot. Reads after the end of this one: of two that end together, the later one then finds no other.
+ */
 async function forgetSettings(kube: Kube, snapshot: EtcdSnapshot, uid: string): Promise<void> {
   const at = settingsAt(snapshot);
   const { clusterName } = snapshot.spec;

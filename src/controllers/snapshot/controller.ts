@@ -38,7 +38,7 @@ export type SnapshotOptions = ControllerOptions & Pick<SnapshotSources, 'agents'
 
 export function startSnapshots(options: SnapshotOptions): Controller {
   const sources = { kube: options.kube, agents: options.agents, now: () => Date.now() };
-  /** The snapshots of a cluster share their kept settings. So when a watch begins, one pass serves them all. */
+  /** The snapshots of a cluster share their kept settings. So when a watch begins, one reconcile serves them all. */
   const kept = new Set<string>();
   const restsMs = (snapshot: EtcdSnapshot, change: Change): number => {
     if (!rests(snapshot)) return 0;

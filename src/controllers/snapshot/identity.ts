@@ -17,7 +17,7 @@ export interface Certificate {
   readonly endsAt: number;
 }
 
-/** Returns the data of the Secret. */
+/** Issues an agent's client certificate, and returns the data of its Secret. */
 export async function issueIdentity(
   kube: Kube,
   namespace: string,
@@ -61,7 +61,7 @@ export async function createIdentity(
   });
 }
 
-/** The Secret of an earlier Pod with this name can still exist. Kubernetes is about to delete that one. */
+/** Deletes the Secret of an earlier Pod with this name, if it still exists. Kubernetes is about to delete that one anyway. */
 async function deleteEarlier(kube: Kube, at: Name): Promise<void> {
   const earlier = await orAbsent(kube.get(secrets, at));
   const { uid = '', ownerReferences: owners = [] } = earlier?.metadata ?? {};

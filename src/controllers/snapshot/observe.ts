@@ -1,4 +1,4 @@
-// One observation of a snapshot: all reads of a pass. A snapshot that is over needs little besides its own Pods.
+// One observation of a snapshot: all reads of a reconcile. A finished snapshot needs little besides its own Pods.
 import { settingsAt } from '../../crd/helpers/agent-settings.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
@@ -40,7 +40,7 @@ export interface SnapshotSources extends PassSources {
   readonly agents: AgentSource;
 }
 
-/** Undefined if the snapshot does not exist. */
+/** Reads an EtcdSnapshot, its agents and what they need. Undefined if the snapshot does not exist. */
 export async function observeSnapshot(
   sources: SnapshotSources,
   at: Required<Name>,
@@ -60,7 +60,7 @@ export async function observeSnapshot(
 
 const isStopped = ({ endsAt, answer }: AgentSeen): boolean => endsAt !== undefined && answer?.ok !== true;
 
-/** Only before an agent deletes data, because a namespace can have thousands of EtcdOperations. */
+/** Whether an open restore names this snapshot. Asked only before an agent deletes data, because a namespace can have thousands of EtcdOperations. */
 async function isRestored(kube: Kube, { snapshot, agents, keeps }: ObservedSnapshot): Promise<boolean> {
   if (agents.length > 0 || keeps !== undefined || !isComplete(snapshot) || !deletesData(snapshot)) return false;
   const { namespace = '', name = '' } = snapshot.metadata ?? {};
@@ -92,7 +92,7 @@ async function observeForWork(
   });
 }
 
-/** In a namespace, before another Pod finds or deletes data. */
+/** With this many agents in a namespace, no further Pod starts to find or delete data. */
 const mostAgents = 8;
 
 async function mustWait(kube: Kube, { snapshot, agents, isSought, now }: ObservedSnapshot): Promise<boolean> {
@@ -116,11 +116,11 @@ async function settingsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<WithSetti
   return withoutUndefined<WithSettings>({ cluster, keptSettings, restrictions });
 }
 
-/** A deletion needs the kept settings, and a deletion or a restore uses an edited destination. */
+/** The settings, for a finished snapshot: a deletion needs the kept settings, and a deletion or a restore uses an edited destination. */
 const forLater = async (kube: Kube, snapshot: EtcdSnapshot): Promise<WithSettings> =>
   keepsSettingsLater(snapshot) || isEdited(snapshot) ? settingsOf(kube, snapshot) : {};
 
-/** Only in the first pass: it decides whether the snapshot is a new run. */
+/** The snapshot's schedule, only in the first reconcile: it decides whether the snapshot is a new run. */
 async function scheduleOf(kube: Kube, snapshot: EtcdSnapshot): Promise<EtcdSnapshotSchedule | undefined> {
   const { namespace = '', labels: its } = snapshot.metadata ?? {};
   const name = its?.[labels.schedule] ?? '';
@@ -135,7 +135,7 @@ async function agentsOf(kube: Kube, { metadata }: EtcdSnapshot): Promise<readonl
   return Promise.all(items.map(async (pod) => agentSeen(pod, await lastLine(kube, pod), agentSteps)));
 }
 
-/** The progress. The agent writes a line every few seconds. */
+/** The agent's last log line, which has its progress. It writes one every few seconds. */
 async function lastLine(kube: Kube, pod: Pod): Promise<string> {
   if (containerAtWork(pod, [agentContainer])?.state?.running === undefined) return '';
   const { namespace = '', name = '' } = pod.metadata ?? {};
@@ -148,7 +148,10 @@ async function lastLine(kube: Kube, pod: Pod): Promise<string> {
   }
 }
 
-/** Danger avoided: the backups are deleted together with a namespace, with the operator, or with a copy of their EtcdSnapshot. */
+/**
+ * Why the data must outlive its EtcdSnapshot, if it must. Danger avoided: the backups are deleted together with a namespace, with the operator, or with a copy
+ * of their EtcdSnapshot.
+ */
 async function keepsOf(kube: Kube, snapshot: EtcdSnapshot): Promise<Keeps | undefined> {
   if (isCopy(snapshot)) return 'Copy';
   const namespace = snapshot.metadata?.namespace ?? '';

@@ -39,5 +39,5 @@ export interface ObservedSnapshot {
   readonly isNeededAsNewest?: true;
 }
 
-/** Unknown: the operator is not allowed to read the namespace or the CRD. */
+/** Why a deletion leaves the data in the store. Unknown: the operator is not allowed to read the namespace or the CRD. */
 export type Keeps = 'Namespace' | 'Kind' | 'Newest' | 'Copy' | 'Unknown';

@@ -8,7 +8,7 @@ import { oncePerObject } from '../../values/memo.ts';
 
 const lastAnswers = oncePerObject<Kube, Map<string, string>>(() => new Map());
 
-/** `about`: questions with the same text mostly have the same answer. */
+/** Whether a snapshot in the namespace `fits`. `about` is the cache key: questions with the same text mostly have the same answer. */
 export async function hasSnapshot(
   kube: Kube,
   namespace: string,

@@ -22,7 +22,7 @@ function work(o: ObservedSnapshot): SnapshotPlan {
   return o.isSought === true ? finding(o) : taking(o);
 }
 
-/** Thousands of EtcdSnapshots are deleted at once, or come back at once. Their Pods must not fill the nodes. */
+/** Defers a new agent while the namespace has enough. Thousands of EtcdSnapshots are deleted or come back at once, and must not fill the nodes. */
 function inTurn({ isCrowded }: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
   const { progress, steps } = plan;
   if (isCrowded !== true || progress === undefined || !steps.some(({ kind }) => kind === 'CreateAgent')) return plan;
@@ -37,7 +37,7 @@ function afterwards({ snapshot, agents }: ObservedSnapshot): SnapshotPlan {
   return data === undefined ? { steps } : { steps, data };
 }
 
-/** The note follows the status. But one that came back is the only trace of the data, until that is found. */
+/** Adds the step that copies the status into the origin annotation. But one that came back is the only trace of the data, until that is found. */
 function withNote({ snapshot, isSought }: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
   const { stored, incomplete } = plan.progress ?? {};
   const isKept = isBeingDeleted(snapshot) || ((isSought ?? isNotedAsSought(snapshot)) && stored === undefined);
@@ -45,12 +45,12 @@ function withNote({ snapshot, isSought }: ObservedSnapshot, plan: SnapshotPlan):
   return note === undefined ? plan : { ...plan, steps: [...plan.steps, { kind: 'NoteOrigin', note }] };
 }
 
-/** A pass would change nothing but the kept settings. A Pod that is left asks for its own pass. */
+/** Whether a reconcile would change nothing but the kept settings. A Pod that is left triggers its own reconcile. */
 export const rests = (snapshot: EtcdSnapshot): boolean =>
   isOver(snapshot) &&
   !isEdited(snapshot) &&
   dataNews(snapshot) === undefined &&
   planSnapshot({ now: 0, snapshot, agents: [], members: [] }).steps.length === 0;
 
-/** All snapshots that only wait have 50 passes in a second together, so a new one does not wait behind them. */
+/** Stretches the requeue delay: all snapshots that only wait have 50 reconciles a second together, so a new one does not wait behind them. */
 export const paced = (ms: number, open: number): number => (ms < idleMs ? ms : Math.max(ms, open * 20));

@@ -8,7 +8,7 @@ import type { Certificate } from './identity.ts';
 
 export type Failure = NonNullable<EtcdSnapshotStatus['lastFailure']>;
 
-/** `stalled`: a person must act. The operator then continues by itself. */
+/** The state of a snapshot, for its status. `stalled`: a person must act. The operator then continues by itself. */
 export interface SnapshotProgress {
   readonly kind: 'inProgress' | 'stalled' | 'succeeded' | 'failed';
   readonly reason: Reason;
@@ -39,6 +39,7 @@ export type SnapshotStep =
   | { readonly kind: 'NoteSettings'; readonly hash: string }
   | { readonly kind: 'DeleteAgent'; readonly name: string; readonly uid: string };
 
+/** The report that the data of a complete snapshot has left the store, or has come back. */
 export type DataNews = Pick<SnapshotProgress, 'kind' | 'reason' | 'message'>;
 
 export interface SnapshotPlan {
@@ -47,6 +48,6 @@ export interface SnapshotPlan {
   /** Absent: the snapshot is over, and its status stays. */
   readonly progress?: SnapshotProgress;
   readonly steps: readonly SnapshotStep[];
-  /** Milliseconds until the next pass. Absent: after the next change. */
+  /** Milliseconds until the next reconcile. Absent: after the next change. */
   readonly againMs?: number;
 }

@@ -20,7 +20,7 @@ export function reportSnapshot(o: ObservedSnapshot, plan: SnapshotPlan): EtcdSna
   return others === undefined ? status : { ...status, conditions: [...others, ...warnings(o)] };
 }
 
-/** A snapshot that is over keeps its warning until an edit, because its passes do not read the cluster. */
+/** The ForeignEndpoint condition, if any. A finished snapshot keeps it until an edit, because its reconciles do not read the cluster. */
 function warnings(o: ObservedSnapshot): readonly Condition[] {
   const { snapshot, cluster, now } = o;
   if (o.isNamespaceEnding === true || (isOver(snapshot) && !isEdited(snapshot)))
@@ -34,7 +34,7 @@ function statusOfPlan(o: ObservedSnapshot, { progress, data }: SnapshotPlan): Et
   return data === undefined ? unchanged(o) : withDataNews(o, data);
 }
 
-/** The result stays: the snapshot was complete. */
+/** The status after the data has left the store or come back. The result stays: the snapshot was complete. */
 function withDataNews(o: ObservedSnapshot, news: DataNews): EtcdSnapshotStatus {
   const verdicts = Object.entries(verdictsOf(news, news.message, true, false));
   const conditions = verdicts.map(([type, verdict]) => dated(o.snapshot, o.now, type, verdict));
@@ -62,7 +62,7 @@ function progressStatus({ snapshot, now, isSought }: ObservedSnapshot, progress:
   });
 }
 
-/** While the next attempt runs, the cause of the last failure is probably still there. */
+/** The message, with the last failure appended: while the next attempt runs, its cause is probably still there. */
 function withLastError(snapshot: EtcdSnapshot, progress: SnapshotProgress, now: number): string {
   const { kind, message, failure, stored } = progress;
   const last = snapshot.status?.lastFailure;
@@ -72,7 +72,7 @@ function withLastError(snapshot: EtcdSnapshot, progress: SnapshotProgress, now: 
   return isOfThisWork ? `${message} Attempt ${String(last.attempt)} failed: ${last.message}` : message;
 }
 
-/** Only an edit begins a failed snapshot again, and not its deletion. */
+/** Keeps the result Failed during a deletion: only an edit begins a failed snapshot again. */
 function failedBefore(snapshot: EtcdSnapshot): Content {
   const { result, completionTime } = snapshot.status ?? {};
   return result === 'Failed' && isBeingDeleted(snapshot) ? { result, completionTime } : {};
@@ -85,7 +85,7 @@ function endOf({ kind, stored, verified }: SnapshotProgress, now: number): Parti
   return { result: 'Succeeded', progressPercent: 100, completionTime, ...(verified === undefined ? {} : { verified }) };
 }
 
-/** What is stored. It stays in the status while the snapshot is verified, and while it is being deleted. */
+/** The fields that say what is stored. They stay in the status while the snapshot is verified, and while it is being deleted. */
 function contentAfter(snapshot: EtcdSnapshot, { stored, incomplete }: SnapshotProgress): Content | undefined {
   if (stored !== undefined) return contentOf(stored);
   if (incomplete !== undefined) return { incompleteLocation: incomplete };
@@ -108,7 +108,7 @@ const sought: Record<string, Verdict> = {
   },
 };
 
-/** By kstatus, a snapshot is Ready when it is complete. `isDeleting`: for `hasDeletionBegun`, also while an attempt has failed. */
+/** The conditions. By kstatus, a snapshot is Ready when it is complete. `isDeleting`: for `hasDeletionBegun`, also while an attempt has failed. */
 function verdictsOf(
   { kind, reason }: DataNews,
   message: string,
@@ -145,7 +145,7 @@ const contentOf = ({ manifest, location }: Stored): Partial<EtcdSnapshotStatus> 
   verified: manifest.verified,
 });
 
-/** An edit makes a new generation, and changes nothing of a snapshot that is over. */
+/** The same status for the current generation. An edit makes a new one, and changes nothing of a finished snapshot. */
 function unchanged({ snapshot: { metadata, status } }: ObservedSnapshot): EtcdSnapshotStatus {
   const observedGeneration = metadata?.generation ?? 0;
   const conditions = status?.conditions?.map((condition) => ({ ...condition, observedGeneration }));

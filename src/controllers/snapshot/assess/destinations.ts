@@ -11,7 +11,7 @@ export const violationIn = (
   request: Request,
 ): Violation | undefined => violationOf(cluster === undefined ? restrictions : restrictionsOf(cluster), request);
 
-/** From the spec, and from the annotation of an object that came back. Without those that a restriction keeps agents from using. */
+/** The destinations in the spec, and in the annotation of an object that came back from a backup. Without those that a restriction forbids. */
 export function chosenDestinations(o: ObservedSnapshot): readonly Destination[] {
   const { snapshot, cluster, isSought } = o;
   const stored = placeOf(snapshot)?.destination;

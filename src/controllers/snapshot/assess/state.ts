@@ -7,10 +7,10 @@ import { milliseconds } from '../../../values/time.ts';
 
 export const isBeingDeleted = ({ metadata }: EtcdSnapshot): boolean => metadata?.deletionTimestamp !== undefined;
 
-/** In milliseconds since the epoch. NaN if the EtcdSnapshot is not being deleted. */
+/** When the deletion was requested, in milliseconds since the epoch. NaN if the EtcdSnapshot is not being deleted. */
 export const deletedAt = ({ metadata }: EtcdSnapshot): number => milliseconds(metadata?.deletionTimestamp ?? '');
 
-/** With our finalizer, the EtcdSnapshot exists until its data is deleted. */
+/** Whether it has our finalizer, with which the EtcdSnapshot exists until its data is deleted. */
 export const hasFinalizer = ({ metadata }: EtcdSnapshot): boolean =>
   metadata?.finalizers?.includes(snapshotFinalizer) === true;
 
@@ -24,7 +24,7 @@ export const storedAt = ({ metadata, status }: EtcdSnapshot): EtcdSnapshotStatus
 export const placeOf = ({ status }: EtcdSnapshot): EtcdSnapshotStatus['location'] =>
   status?.location ?? status?.incompleteLocation;
 
-/** The spec has changed since the last pass. */
+/** Whether the spec has changed since the last reconcile. */
 export const isEdited = ({ metadata, status }: EtcdSnapshot): boolean =>
   metadata?.generation !== undefined && metadata.generation !== status?.observedGeneration;
 
@@ -42,7 +42,7 @@ export const deletesData = (snapshot: EtcdSnapshot): boolean =>
   placeOf(snapshot) !== undefined;
 
 /**
- * An agent has possibly deleted data. The reason of the condition Complete remembers this, because the newer EtcdSnapshot that has allowed it can go.
+ * Whether an agent has possibly deleted data. The reason of the condition Complete remembers this, because the newer EtcdSnapshot that has allowed it can go.
  * The data of that one stays, or that of a still newer one.
  */
 export const hasDeletionBegun = ({ status }: EtcdSnapshot): boolean =>
@@ -54,7 +54,10 @@ export function isCopy(snapshot: EtcdSnapshot): boolean {
   return own !== undefined && !own.endsWith(`_${(snapshot.metadata?.uid ?? '').slice(0, 8)}_`);
 }
 
-/** Also when it is over, because an older operator has kept no settings. Not the many snapshots of a schedule: its next run keeps them. */
+/**
+ * Whether a finished snapshot still has its cluster's agent settings saved, because an older operator has kept none. Not the many snapshots of a schedule: its
+ * next run keeps them.
+ */
 export const keepsSettingsLater = ({ metadata, spec }: EtcdSnapshot): boolean =>
   spec.deletionPolicy === 'Delete' && metadata?.labels?.[labels.schedule] === undefined;
 
@@ -64,7 +67,7 @@ export const limitMinutes = 15;
 /** The next attempt, from 1. */
 export const attemptOf = ({ status }: EtcdSnapshot): number => (status?.lastFailure?.attempt ?? 0) + 1;
 
-/** In milliseconds since the epoch. An edit begins the time again, until the data is stored. */
+/** When the snapshot's timeout began, in milliseconds since the epoch. An edit begins it again, until the data is stored. */
 export function startedAt(snapshot: EtcdSnapshot, now: number): number {
   const { startTime }: Partial<EtcdSnapshotStatus> = snapshot.status ?? {};
   return startTime === undefined || (isEdited(snapshot) && storedAt(snapshot) === undefined)
@@ -73,8 +76,8 @@ export function startedAt(snapshot: EtcdSnapshot, now: number): number {
 }
 
 /**
- * The newest good snapshot of a cluster: its data is never deleted with its object. By cluster ID: a new cluster with the same name does not make
- * the snapshots of the old one worthless.
+ * Whether this is the newest good snapshot of a cluster, whose data is never deleted with its object. By cluster ID: a new cluster with the same name does not
+ * make the snapshots of the old one worthless.
  */
 export function isNewest(snapshot: EtcdSnapshot, all: readonly EtcdSnapshot[]): boolean {
   const { clusterID, result } = snapshot.status ?? {};
@@ -83,5 +86,5 @@ export function isNewest(snapshot: EtcdSnapshot, all: readonly EtcdSnapshot[]): 
   return result === 'Succeeded' && better.every((other) => age(other) <= age(snapshot));
 }
 
-/** The name decides between two of the same second. */
+/** A sort key: the completion time. The name decides between two of the same second. */
 const age = ({ metadata, status }: EtcdSnapshot): string => `${status?.completionTime ?? ''} ${metadata?.name ?? ''}`;

@@ -23,7 +23,7 @@ export interface AgentInput {
   readonly serviceAccountName?: string | undefined;
 }
 
-/** Each attempt has its own name. So the same attempt never has two Pods, and a Pod on a dead node does not block the next attempt. */
+/** The Pod name of one attempt. Each has its own, so the same attempt never has two Pods, and a Pod on a dead node does not block the next attempt. */
 export const agentName = ({ metadata }: EtcdSnapshot, kind: Task['kind'], attempt: number): string =>
   `${metadata?.name ?? ''}-${hash([metadata?.uid, kind, attempt]).slice(0, 8)}`;
 
@@ -50,7 +50,7 @@ function podMetadata({ snapshot, name, content, task }: AgentInput): ObjectMeta 
   };
 }
 
-/** In `app.kubernetes.io/name`. */
+/** The value of `app.kubernetes.io/name` on the Pods of snapshot agents. */
 export const agentAppName = 'etcd-snapshot';
 
 /** The containers that run one after another. Only a verification has the first two. */

@@ -10,7 +10,7 @@ import { agentAppName } from './agent-pod.ts';
 
 export const settingsKey = 'spec.json';
 
-/** Without an owner, and without a label by which another tool would delete it. */
+/** The ConfigMap that keeps the agents' settings. Without an owner, and without a label by which another tool would delete it. */
 export function keptSettings(snapshot: EtcdSnapshot, spec: AgentSpec): ConfigMap {
   const { labels: given = {}, annotations = {} } = spec.inheritedMetadata ?? {};
   const kept = Object.entries(given).filter(([name]) => !isReservedLabelOnClaims(name));
@@ -27,6 +27,6 @@ export function keptSettings(snapshot: EtcdSnapshot, spec: AgentSpec): ConfigMap
   };
 }
 
-/** Undefined if somebody has written something else there. */
+/** The agents' settings in the ConfigMap. Undefined if somebody has written something else there. */
 export const settingsIn = (kept: ConfigMap | undefined): AgentSpec | undefined =>
   agentSpecFrom(kept?.data?.[settingsKey] ?? '{}');

@@ -1,5 +1,5 @@
-// The Pod that proves a snapshot: an agent downloads the data, etcd's own tool restores it to a temporary volume, and etcd starts with it.
-// Then the agent compares. Pure.
+// The Pod that verifies a snapshot: an agent downloads the data, etcd's own tool restores it to a temporary volume, and etcd starts with it. Then the agent
+// compares. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import { identitiesFolder, type CompareTask, type FetchTask } from '../../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
@@ -48,7 +48,7 @@ export function proofWork(input: ProofInput): Raw<V1PodSpec> {
 
 const folder = '/var/lib/etcd/proof';
 
-/** Everything is accepted: no client uses this member, and it ends after the comparison. */
+/** The task that downloads the snapshot. Everything is accepted: no client uses this member, and it ends after the comparison. */
 const fetchTask = ({ destination, manifest }: CompareTask, { version }: MemberSeen): FetchTask => ({
   kind: 'Fetch',
   destination,

@@ -12,6 +12,7 @@ import type { Failure, SnapshotPlan, SnapshotProgress, SnapshotStep } from '../p
 import { attemptOf, deletedAt, isEdited, startedAt } from '../assess/state.ts';
 import { hasOtherSettings, withNotedSettings } from './settings.ts';
 
+/** What an agent is to do for a snapshot: how to start it, and what follows its answer. */
 export interface Work {
   readonly kind: Task['kind'];
   /** A hash of what the agent is asked for. An agent that was asked for something else is stopped. */
@@ -20,7 +21,7 @@ export interface Work {
   readonly hasOtherStore?: boolean;
   /** For how long a Pod can exist. Absent: until the `timeout` of the snapshot. */
   readonly limitMinutes?: number;
-  /** The reason and the words while an agent works. */
+  /** The reason and the message while an agent works. */
   readonly reason: Reason;
   readonly doing: string;
   /** What follows when the agent has done its task. Undefined: the answer is incomplete. */
@@ -29,6 +30,7 @@ export interface Work {
   readonly begin: (name: string) => SnapshotPlan;
 }
 
+/** Plans the current attempt: waits out the back-off, deletes earlier Pods, starts the agent, or handles its answer. */
 export function attempt(o: ObservedSnapshot, work: Work): SnapshotPlan {
   const name = agentName(o.snapshot, work.kind, attemptOf(o.snapshot));
   const agent = o.agents.find((each) => each.name === name);
@@ -50,14 +52,17 @@ function withoutResult(o: ObservedSnapshot, work: Work, agent: AgentSeen): Snaps
   return failed(o, numbered(o, failure), remove([agent]));
 }
 
-/** Pods in a row that do not start are one attempt. Otherwise the first failure of the store would already have the longest pause. */
+/**
+ * Gives a failure its attempt number and time. Pods in a row that do not start are one attempt. Otherwise the first failure of the store would already have the
+ * longest back-off.
+ */
 function numbered({ snapshot, now }: ObservedSnapshot, failure: Pick<Failure, 'reason' | 'message'>): Failure {
   const last = snapshot.status?.lastFailure;
   const isSame = last?.reason === 'AgentNotStarted' && failure.reason === last.reason;
   return { attempt: isSame ? last.attempt : attemptOf(snapshot), ...failure, time: rfc3339(now) };
 }
 
-/** Other settings stop no agent that works. */
+/** Whether the agent has another task, or waits with old settings. Other settings stop no agent that works. */
 function isOutdated({ now }: ObservedSnapshot, work: Work, { name, content, wait }: AgentSeen): boolean {
   if (content !== work.content) return true;
   if (wait === undefined) return false;
@@ -81,7 +86,7 @@ export function beginAgent(
   return working(work, '', [{ kind: 'CreateAgent', ...pods }]);
 }
 
-/** Deletes the Pods that are not being deleted yet. */
+/** The steps that delete the Pods that are not being deleted yet. */
 export const remove = (agents: readonly AgentSeen[]): readonly SnapshotStep[] =>
   agents
     .filter(({ endsAt }) => endsAt === undefined)
@@ -97,7 +102,7 @@ export const working = (
   againMs: soonMs,
 });
 
-/** Waits for something else than an agent. */
+/** A plan without steps, which waits for something else than an agent. */
 export const waiting = (reason: Reason, message: string): SnapshotPlan => ({
   progress: { kind: kindOf(reason), reason, message },
   steps: [],
@@ -107,7 +112,7 @@ export const waiting = (reason: Reason, message: string): SnapshotPlan => ({
 const soonMs = 2_000;
 export const idleMs = 5_000;
 
-/** The kubelet ends a Pod in its grace period. A Pod that is still there later is on a node that does not answer. */
+/** Whether the Pod still exists long after its grace period, in which the kubelet ends it. Then it is on a node that does not answer. */
 const isLost = ({ now }: ObservedSnapshot, { endsAt }: AgentSeen): boolean =>
   endsAt !== undefined && now >= endsAt + lostMs;
 const lostMs = 60_000;
@@ -126,7 +131,7 @@ function failureOf(o: ObservedSnapshot, work: Work, agent: AgentSeen): Pick<Fail
   return isLate(wait, o.now) ? { reason: 'AgentNotStarted', message: notStarted(o, agent) } : undefined;
 }
 
-/** The agent ends each call to a store by itself. It cannot if its node is dead, or if a volume hangs. */
+/** The failure of a Pod that is past its time limit. The agent ends each call to a store by itself, but cannot if its node is dead or a volume hangs. */
 function overdue({ now }: ObservedSnapshot, { limitMinutes = Infinity }: Work, { name, createdAt }: AgentSeen) {
   if (now - createdAt < limitMinutes * 60_000) return undefined;
   const message = `The Pod ${name} has not answered within ${String(limitMinutes)} minutes.`;
@@ -157,7 +162,7 @@ function progressOf(o: ObservedSnapshot, work: Work, agent: AgentSeen): Snapshot
   return { ...plan, progress: { ...plan.progress, percent: agent.progressPercent ?? 0 } };
 }
 
-/** Kubernetes has refused the Pod of the agent. */
+/** The plan after Kubernetes has refused the Pod of the agent: a failed attempt. */
 export function notCreated(o: ObservedSnapshot, words: string): SnapshotPlan {
   const sentences = [withoutUnusable(words).replace(/[.]$/, ''), forRefusedUser(words) ?? []].flat();
   const message = `Kubernetes refuses the Pod: ${sentences.join('. ')}.${whereSettingsAre(o)}`;
@@ -165,8 +170,8 @@ export function notCreated(o: ObservedSnapshot, words: string): SnapshotPlan {
 }
 
 /**
- * The next attempt follows later and later. An edit ends the pause, and so does the deletion of the EtcdSnapshot. An edit begins the time again:
- * an older failure no longer counts, also if another step came between the edit and the next attempt.
+ * The plan during the back-off after a failure, or undefined once that is over. An edit ends it, and so does the deletion of the EtcdSnapshot. An edit begins
+ * the time again: an older failure no longer counts, also if another step came between the edit and the next attempt.
  */
 function pausing(o: ObservedSnapshot, steps: readonly SnapshotStep[]): SnapshotPlan | undefined {
   const failure = o.snapshot.status?.lastFailure;
@@ -179,13 +184,16 @@ function pausing(o: ObservedSnapshot, steps: readonly SnapshotStep[]): SnapshotP
 const firstPauseMs = 10_000;
 const longestPauseMs = 600_000;
 
-/** A Pod that does not start costs neither the store nor a member anything, and nothing tells of a corrected policy or quota. */
+/**
+ * When the next attempt is due. The back-off doubles, but not for a Pod that does not start: that costs neither the store nor a member anything, and nothing
+ * tells of a corrected policy or quota.
+ */
 function nextAt(o: ObservedSnapshot, { attempt: number, reason, time }: Failure): number {
   const doublings = reason === 'AgentNotStarted' || hasOtherSettings(o) ? 0 : number - 1;
   return milliseconds(time) + Math.min(longestPauseMs, firstPauseMs * 2 ** doublings);
 }
 
-/** No watch reports that somebody has corrected the EtcdCluster. */
+/** The longest time between reconciles during a back-off. No watch reports that somebody has corrected the EtcdCluster. */
 const longestWaitMs = 30_000;
 
 function failed(o: ObservedSnapshot, failure: Failure, steps: readonly SnapshotStep[]): SnapshotPlan {
@@ -200,7 +208,7 @@ function failed(o: ObservedSnapshot, failure: Failure, steps: readonly SnapshotS
   return { progress, steps, againMs: Math.min(Math.max(again - o.now, 0), longestWaitMs) };
 }
 
-/** The agent has the version of this operator, except during an upgrade. */
+/** Replaces an unknown reason. The agent has the version of this operator, except during an upgrade. */
 const knownReason = (reason: string): Reason => (isReason(reason) ? reason : 'SnapshotInterrupted');
 
 const kindOf = (reason: Reason): SnapshotProgress['kind'] => (natureOf(reason) === 'person' ? 'stalled' : 'inProgress');

@@ -4,7 +4,7 @@ import { isDataMissing } from '../../../crd/labels.ts';
 import { isBeingDeleted, isComplete } from '../assess/state.ts';
 import type { DataNews } from '../progress.ts';
 
-/** Undefined: the status agrees with the mark. */
+/** What to report after the snapshot was marked as missing its data, or unmarked. Undefined: the status agrees with the mark. */
 export function dataNews(snapshot: EtcdSnapshot): DataNews | undefined {
   const isReported = snapshot.status?.conditions?.some(({ reason }) => reason === 'SnapshotNotFound') === true;
   if (!isComplete(snapshot) || isBeingDeleted(snapshot) || isReported === isDataMissing(snapshot)) return undefined;

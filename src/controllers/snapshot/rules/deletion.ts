@@ -49,14 +49,14 @@ const keep = (o: ObservedSnapshot, why: string): SnapshotPlan =>
     ? release(o, 'DeletingSnapshot', `The deletion stops: ${why}. An agent has possibly deleted data already.`)
     : release(o, 'KeepingData', `The data stays in the store: ${why}.`);
 
-/** A wrong store never had any data. So the EtcdSnapshot does not wait until somebody corrects the store. */
+/** Whether to stop deleting incomplete data. A wrong store never had any, so the EtcdSnapshot does not wait until somebody corrects the store. */
 const isHopeless = ({ now, snapshot }: ObservedSnapshot, { progress }: SnapshotPlan): boolean =>
   progress?.kind === 'stalled' || (progress?.reason !== 'DeletingSnapshot' && now - deletedAt(snapshot) >= patienceMs);
 
-/** For a store that is down for a moment. */
+/** How long the deletion of incomplete data is retried, for a store that is briefly down. */
 const patienceMs = 60_000;
 
-/** Danger avoided: the last backup is lost with the namespace, with the operator, or by a mistake. */
+/** Why the data stays, for the status. Danger avoided: the last backup is lost with the namespace, with the operator, or by a mistake. */
 const whys: Readonly<Record<Keeps, string>> = {
   Namespace: 'the whole namespace is being deleted',
   Kind: 'the CRD of snapshots is being deleted',
@@ -65,7 +65,7 @@ const whys: Readonly<Record<Keeps, string>> = {
   Unknown: 'the operator is not allowed to read whether the namespace or the CRD is being deleted',
 };
 
-/** With the identity of today: the author of an EtcdSnapshot must not get an earlier one for a destination of their choice. */
+/** Other access paths to the data, with today's identity: the author of an EtcdSnapshot must not get an earlier one for a destination of their choice. */
 function waysOfToday(o: ObservedSnapshot, stored: Stored['location']): Stored['location'][] {
   const { snapshot, cluster } = o;
   if (snapshot.status?.location === undefined) return [];

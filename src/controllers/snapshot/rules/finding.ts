@@ -17,7 +17,7 @@ import { attempt, beginAgent, remove, waiting, type Work } from './attempt.ts';
 import { withoutCluster } from './taking.ts';
 import { turnOf, withEditAdvice } from './ways.ts';
 
-/** Without the `timeout`: the Secret of the store, or the cluster, can come back much later. */
+/** Plans the search for the data. Without the `timeout`: the Secret of the store, or the cluster, can come back much later. */
 export function finding(o: ObservedSnapshot): SnapshotPlan {
   const origin = originOf(o.snapshot);
   const destination = destinationOf(o, origin);
@@ -28,7 +28,7 @@ export function finding(o: ObservedSnapshot): SnapshotPlan {
   return first === undefined ? restricted(o, violations[0]?.cause) : search(o, first, others);
 }
 
-/** Anybody who creates an EtcdSnapshot can write the annotation that these names come from. */
+/** The paths that the task reads, to check against restrictions. Anybody who creates an EtcdSnapshot can write the annotation that they come from. */
 const pathsOf = ({ destination, cluster, manifest }: FindTask): readonly string[] =>
   [folderOf(destination, cluster), manifest].filter((path) => path !== undefined);
 
@@ -50,7 +50,7 @@ function search(o: ObservedSnapshot, first: FindTask, others: readonly FindTask[
 const cameBack = 'This EtcdSnapshot came back without its status.';
 const noStore = `${cameBack} Set \`destination\` to the store that has its data.`;
 
-/** Another attempt would find the same. */
+/** Advice for the failures that end the search, because another attempt would find the same. */
 const endings: Readonly<Partial<Record<Reason, string>>> = {
   SnapshotNotFound:
     'If the data is in another store, set `destination`. Any change of the spec makes the operator look again.',
@@ -58,7 +58,7 @@ const endings: Readonly<Partial<Record<Reason, string>>> = {
   SnapshotUnclear: 'To restore one of them, name its manifest in a restore with `source: Location`.',
 };
 
-/** The note says where the data went, whatever the spec said later. Only an edit since the return goes before it. */
+/** Where to look first. The annotation says where the data went, whatever the spec said later. Only an edit since the return goes before it. */
 function destinationOf({ snapshot, cluster }: ObservedSnapshot, origin: Origin | undefined): Destination | undefined {
   const { metadata, spec } = snapshot;
   const noted = origin?.location?.destination;
@@ -66,7 +66,7 @@ function destinationOf({ snapshot, cluster }: ObservedSnapshot, origin: Origin |
   return first ?? second ?? cluster?.spec.backup?.destination;
 }
 
-/** The Secrets of the note are possibly gone. A person who has set another destination wants only that one. */
+/** Where else to look: the Secrets in the annotation are possibly gone. A person who has set another destination wants only that one. */
 function otherWays({ snapshot, cluster }: ObservedSnapshot, first: Destination, origin: Origin | undefined) {
   if (!same(first, origin?.location?.destination ?? first)) return [];
   const later = [snapshot.spec.destination, cluster?.spec.backup?.destination];
@@ -85,7 +85,7 @@ function taskOf({ snapshot }: ObservedSnapshot, destination: Destination, origin
   });
 }
 
-/** A copy of the store can have another prefix. Namespace, cluster and file follow it. */
+/** The manifest's name under this destination's prefix: a copy of the store can have another. Namespace, cluster and file follow it. */
 const movedTo = ({ prefix }: Destination, manifest: string): string =>
   [...(prefix === undefined ? [] : [prefix]), ...manifest.split('/').slice(-3)].join('/');
 

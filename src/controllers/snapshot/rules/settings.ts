@@ -38,12 +38,15 @@ const settingsHash = ({ cluster, keptSettings: live }: ObservedSnapshot): string
 const notedHash = ({ snapshot }: ObservedSnapshot): string | undefined =>
   snapshot.metadata?.annotations?.[annotations.settingsHash];
 
-/** The Pod does not outlive its attempt, so the EtcdSnapshot remembers the settings. Not for the first attempt: the pause after it is short. */
+/**
+ * Adds the step that records the settings' hash on the EtcdSnapshot, since the Pod does not outlive its attempt. Not for the first attempt: the back-off after
+ * it is short.
+ */
 export function withNotedSettings(o: ObservedSnapshot, plan: SnapshotPlan): SnapshotPlan {
   const isRetry = o.snapshot.status?.lastFailure !== undefined && plan.steps.some(({ kind }) => kind === 'CreateAgent');
   if (!isRetry || notedHash(o) === settingsHash(o)) return plan;
   return { ...plan, steps: [...plan.steps, { kind: 'NoteSettings', hash: settingsHash(o) }] };
 }
 
-/** The last attempt had other settings. Their edit is none of the EtcdSnapshot. */
+/** Whether the last attempt had other settings. Their edit is none of the EtcdSnapshot. */
 export const hasOtherSettings = (o: ObservedSnapshot): boolean => ![undefined, settingsHash(o)].includes(notedHash(o));

@@ -20,6 +20,7 @@ import { violationIn } from '../assess/destinations.ts';
 import { uriOf } from '../assess/uri.ts';
 import { verifying } from './verifying.ts';
 
+/** Plans the next step of taking a snapshot, and fails it after `spec.timeout`. */
 export function taking(o: ObservedSnapshot): SnapshotPlan {
   const decided = next(o);
   const { progress } = decided;
@@ -56,7 +57,7 @@ function next(o: ObservedSnapshot): SnapshotPlan {
     : verifying(o, cluster, location);
 }
 
-/** The cluster can be created a moment after its snapshot. `Stalled` would end the wait of a GitOps tool. */
+/** Waits for a missing cluster. At first without `Stalled`, which would end the wait of a GitOps tool: the cluster can be created just after its snapshot. */
 export function withoutCluster({ snapshot: { metadata, spec }, now }: ObservedSnapshot): SnapshotPlan {
   const reason = 'ClusterNotFound';
   const missing = `Namespace ${metadata?.namespace ?? ''} has no EtcdCluster ${spec.clusterName}`;
@@ -96,7 +97,7 @@ function take(o: ObservedSnapshot, cluster: EtcdCluster): SnapshotPlan {
   return attempt(o, work);
 }
 
-/** The destination can be that of the cluster, and its edit is none of the EtcdSnapshot. */
+/** Whether the last attempt had another destination. That can be the cluster's, and its edit is none of the EtcdSnapshot. */
 function isCorrected({ snapshot: { status } }: ObservedSnapshot, { how }: Asked): boolean {
   const last = status?.incompleteLocation?.destination;
   return last !== undefined && !same(last, how.destination);
@@ -143,10 +144,10 @@ function begin(o: ObservedSnapshot, asked: Asked, work: Work, name: string): Sna
   return { ...plan, progress: { ...plan.progress, incomplete } };
 }
 
-/** A node that grows on demand needs some minutes. */
+/** Extra lifetime of the agent's certificate: a node that grows on demand needs some minutes. */
 const startMs = 300_000;
 
-/** Undefined if the cluster was never created. `agent`: the name of its Pod, and of the Secret with its certificate. */
+/** The agent's task. Undefined if the cluster was never created. `agent`: the name of its Pod, and of the Secret with its certificate. */
 function taskOf(
   o: ObservedSnapshot,
   { cluster, how }: Asked,
@@ -168,7 +169,7 @@ function taskOf(
   };
 }
 
-/** A follower, because the hash of a large database blocks its member for seconds. Another one after each failure. */
+/** The member to save: a follower, because the hash of a large database blocks its member for seconds. Another one after each failure. */
 function memberOf({ members, snapshot }: ObservedSnapshot): MemberSeen | undefined {
   const followers = members.filter(({ isLeader }) => !isLeader);
   const candidates = followers.length > 0 ? followers : members;

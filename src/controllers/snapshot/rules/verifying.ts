@@ -1,4 +1,4 @@
-// Proves a stored snapshot by a restore in a temporary Pod. The snapshot is complete only after that. Pure.
+// Verifies a stored snapshot by a restore in a temporary Pod. The snapshot is complete only after that. Pure.
 import type { CompareTask } from '../../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';
 import { proofURL } from '../../../etcd/restore.ts';

@@ -1,4 +1,4 @@
-// Several ways can lead to the data, and only an agent finds out which one works. So the attempts take turns. Pure.
+// Several access paths can lead to the data, and only an agent finds out which one works. So the attempts rotate through them. Pure.
 import { editAdvice } from '../../../crd/helpers/same-store.ts';
 import { attemptOf } from '../assess/state.ts';
 import type { ObservedSnapshot } from '../observed.ts';
@@ -6,7 +6,7 @@ import type { SnapshotPlan } from '../progress.ts';
 
 interface Turn<T> {
   readonly way: T;
-  /** The pause comes only after the last way. */
+  /** Skips the back-off, which comes only after the last access path. */
   readonly hasOtherStore: boolean;
 }
 
@@ -19,7 +19,7 @@ export function turnOf<T>({ snapshot }: ObservedSnapshot, first: T, others: read
 
 const ofStore: ReadonlySet<string> = new Set(['StoreRefused', 'StoreUnreachable', 'SnapshotNotFound']);
 
-/** The words of the store name a Secret or an address that possibly no spec has any more. */
+/** Appends advice to a failure of the store. Its message names a Secret or an address that possibly no spec has any more. */
 export function withEditAdvice(plan: SnapshotPlan, more = ''): SnapshotPlan {
   const { progress } = plan;
   if (progress === undefined || !ofStore.has(progress.reason)) return plan;
