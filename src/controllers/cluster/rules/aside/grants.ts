@@ -1,6 +1,6 @@
 // Each EtcdUser gets a role and a user in etcd, and loses both when the object or its delegation has gone.
 // Danger avoided: access that nobody wants any more. So removals go first, and need neither notes nor a healthy spec.
-// Why the rule works beside the plan, and why the name of a role is its note: docs/decisions/0030-etcdusers.md
+// Why the rule runs in the background of the plan, and why the name of a role is its note: docs/decisions/0030-etcdusers.md
 import { grantsKey, grantsName, seedName, type Grant } from '../../../../crd/helpers/grants.ts';
 import type { ObjectMeta } from '../../../../kube/objects.ts';
 import { same } from '../../../../values/same.ts';
@@ -35,9 +35,10 @@ export const grants: Rule = {
   },
 };
 
-/** Calls in one pass: about a second, so no repair waits for long. A password counts as twenty. */
+/** The etcd calls in one reconcile: about a second, so no repair waits for long. A password counts as twenty. */
 const mostCalls = 100;
 
+/** The account changes that fit into one reconcile, removals first. */
 function firstOf(due: readonly Work[]): readonly Work[] {
   // Whole accounts go first: a tenant that keeps editing its permissions must not delay that.
   const removes = ({ changes, after }: Work) => Number(changes.some(isRemoval)) + Number(after === undefined);
@@ -51,7 +52,7 @@ function firstOf(due: readonly Work[]): readonly Work[] {
     });
 }
 
-/** One note for each EtcdUser: that of an account which leaves stays until etcd has nothing of it. */
+/** The grants to record after this batch, one for each EtcdUser. That of a removed account stays until etcd has nothing of it. */
 function notesAfter(o: Observed, batch: readonly Work[]): readonly Grant[] {
   const byUID = new Map<string, Grant>();
   for (const work of workOf(o).toSorted(
@@ -63,6 +64,7 @@ function notesAfter(o: Observed, batch: readonly Work[]): readonly Grant[] {
   return [...byUID.values()].sort((a, b) => (a.uid < b.uid ? -1 : 1));
 }
 
+/** The step that updates the ConfigMap of grants, if it is out of date. */
 function note(o: Observed, batch: readonly Work[]): readonly GrantStep[] {
   const stored = o.grants?.notes;
   const notes = { clusterID: latchedClusterID(o) ?? '', grants: notesAfter(o, batch) };
@@ -73,6 +75,7 @@ function note(o: Observed, batch: readonly Work[]): readonly GrantStep[] {
   return isCurrent ? [] : [{ kind: 'NoteGrants', notes: object, uid: stored.uid }];
 }
 
+/** The step that creates the Secret with the password seed when it is needed, or updates its owners. */
 function seed(o: Observed): readonly GrantStep[] {
   const found = o.grants?.seed;
   if (found === undefined) return [];
@@ -86,7 +89,10 @@ function seed(o: Observed): readonly GrantStep[] {
   return isCurrent ? [] : [{ kind: 'OwnSeed', metadata: { uid: found.uid, ownerReferences } }];
 }
 
-/** With the owners that the notes of `spec.auth` have: a cluster that continues with the PVCs has the same users. */
+/**
+ * Metadata for the ConfigMap of grants or the seed Secret. It has the same owners as the notes of `spec.auth`: a cluster that continues with the PVCs
+ * has the same users.
+ */
 function metadataOf(o: Observed, nameOf: (cluster: string) => string): ObjectMeta {
   const pvcs = o.members.flatMap(({ name, claim }) =>
     claim === undefined || claim.deleting ? [] : [{ name, uid: claim.uid }],
@@ -95,5 +101,6 @@ function metadataOf(o: Observed, nameOf: (cluster: string) => string): ObjectMet
   return { ...authNotes(cluster, pvcs, {}).metadata, name: nameOf(cluster.name) };
 }
 
+/** Whether the object has all wanted owner references. */
 const hasOwners = ({ owners }: Owned, { ownerReferences = [] }: ObjectMeta): boolean =>
   ownerReferences.every(({ uid }) => owners.includes(uid));

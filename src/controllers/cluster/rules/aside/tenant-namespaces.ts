@@ -1,4 +1,4 @@
-// The NetworkPolicy follows the EtcdUsers that a wildcard delegation has accepted. Beside the plan, so that no tenant changes a condition.
+// The NetworkPolicy follows the EtcdUsers that a wildcard delegation has accepted. A background rule, so that no tenant changes a condition.
 import { isResting } from '../../assess/auth/grants.ts';
 import { policyDifference, wantsPolicy } from '../../assess/network-policy.ts';
 import { policyNameOf } from '../../gates/network-policy.ts';

@@ -40,7 +40,7 @@ export const authentication: Rule = {
   },
 };
 
-/** With authentication, only members with https know the operator. */
+/** The name of a healthy voter to send the calls to, with client TLS if possible: with authentication, only members with https know the operator. */
 function viaOf(o: Observed): string | undefined {
   const serving = o.members.filter((m) => isVoter(m) && isHealthy(m));
   return (serving.find(hasCertificate) ?? serving[0])?.name;
@@ -51,6 +51,7 @@ const hasCertificate = (m: Observed['members'][number]): boolean => currentTLS(m
 const waits = (message: string): Verdict =>
   wait('WaitingForAuthentication', message, { next: 'The operator continues by itself.' });
 
+/** Disables authentication when the spec asks for that, once no tenant is left. */
 function turnOff(o: Observed, via: string): Verdict | undefined {
   if (!isAuthOver(o)) return undefined;
   const held = waitForTenants(o);
@@ -61,6 +62,7 @@ function turnOff(o: Observed, via: string): Verdict | undefined {
   ]);
 }
 
+/** Applies the changes of users, roles and passwords, and records them in the notes. */
 function changeUsers(o: Observed, via: string): Verdict | undefined {
   const changes = authChanges(o);
   const steps = stepsFor(changes, via);
@@ -82,6 +84,7 @@ function changeUsers(o: Observed, via: string): Verdict | undefined {
   return act('ChangingUsers', message, [first, ...rest]);
 }
 
+/** Holds back changes of users during an upgrade from 3.4 to 3.5, and passwords while the member has no https. */
 function notYet(o: Observed, via: string, { added, passwords }: AuthChanges, names: string): Verdict | undefined {
   if (isBetween34And35(o)) return waits(`These users and roles change after the upgrade to etcd 3.5: ${names}.`);
   // A new user has a random password.
@@ -108,7 +111,7 @@ const namesIn = ({ added, removed, passwords }: AuthChanges): readonly string[] 
   return [...new Set([...names, ...passwords.map(({ user }) => user)])];
 };
 
-/** The warnings have the other users. */
+/** Stalls on the first user without a usable password. The warnings name the others. */
 function lackPasswords(o: Observed): Verdict | undefined {
   const [first, ...others] = unusablePasswords(o);
   if (first === undefined) return undefined;
@@ -120,10 +123,14 @@ function lackPasswords(o: Observed): Verdict | undefined {
   });
 }
 
-/** A rollout waits for members that serve clients, and those of a new cluster wait for authentication. So there, the rollout comes second. */
+/**
+ * Whether authentication must wait until members have client TLS and the current spec. A rollout waits for members that serve clients, and those of a
+ * new cluster wait for authentication. So there, the rollout comes second.
+ */
 const awaitsRollout = (o: Observed): boolean =>
   !o.members.every(hasCertificate) || (!awaitsAuth(o) && membersBehind(o).length > 0);
 
+/** Enables authentication once the members and the operator's own user are ready for it. */
 function turnOn(o: Observed, via: string): Verdict | undefined {
   if (!wantsAuth(o) || isAuthOn(o)) return undefined;
   if (awaitsRollout(o))

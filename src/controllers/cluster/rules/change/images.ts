@@ -32,7 +32,7 @@ function deleteOld(o: Observed) {
 const deletePodOf = ({ name, imagePod }: Member): Step[] =>
   imagePod === undefined || imagePod.deleting ? [] : [{ kind: 'DeleteImagePod', member: name, uid: imagePod.uid }];
 
-/** The Pod stays as the proof of the check, and a rollout can wait for days. */
+/** Stops sidecars that still run in an image Pod after its check. The Pod stays as the proof of the check, and a rollout can wait for days. */
 function stopSidecars(o: Observed) {
   const steps = o.members.flatMap((m): Step[] =>
     m.imagePod?.lingers === true && !m.imagePod.deleting && isChecked(o, m)
@@ -51,6 +51,7 @@ function createNew(o: Observed) {
   return actIfAny('PullingImages', `The operator pulls and checks the new images on the nodes of ${names}.`, steps);
 }
 
+/** The steps that create or recreate the image Pod of a member, if one is due. */
 function createFor(o: Observed, m: Member): Step[] {
   const { uid, node, deleting } = m.pod ?? {};
   const versions = versionsToCome(o, m);
@@ -64,13 +65,14 @@ function createFor(o: Observed, m: Member): Step[] {
   return [...deletePodOf(m), { kind: 'CreateImagePod', member, pod, ...unscheduledOn(m, node) }];
 }
 
+/** The node for the step CreateImagePod, if the previous image Pod was not scheduled. */
 const unscheduledOn = ({ imagePod }: Member, node: string) =>
   imagePod?.isUnscheduled === true ? { unscheduledOn: node } : {};
 
 const isDue = (o: Observed, m: Member): boolean =>
   m.imagePod === undefined ? whyUncheckable(o, m) === undefined : !isChecked(o, m) && isToRepeat(o, m.imagePod);
 
-/** A Pod that ended without a result stays for a while: otherwise Pods would be created without a pause. */
+/** Whether to recreate a failed image Pod. It stays for 10 s at first, later for 5 minutes, so that Pods are not created in a tight loop. */
 function isToRepeat({ now }: Observed, { deleting, failed, createdAt, triedSince }: ImagePodFacts): boolean {
   const pauseMs = now - triedSince < noRoomMs ? 10_000 : 300_000;
   return !deleting && failed !== undefined && now - createdAt >= pauseMs;

@@ -1,4 +1,4 @@
-// An admission policy, which is installed beside the operator, enforces the protection. The operator only says where it is missing.
+// An admission policy, which is installed beside the operator, enforces `deletionProtection`. The operator only says where it is missing.
 import { protectionPolicy } from '../../../../crd/labels.ts';
 import { wait, type Rule, type Verdict } from '../../gates/rule.ts';
 import type { Observed } from '../../observed/observed.ts';
@@ -13,6 +13,7 @@ export const protection: Rule = {
   },
 };
 
+/** The wait while the admission policy for deletion protection is not installed. */
 const absent = wait(
   'ProtectionMissing',
   'The cluster is not protected against deletion: the ValidatingAdmissionPolicy of the operator or its binding is not installed.',
@@ -24,6 +25,7 @@ const absent = wait(
 
 const selector = Object.entries(protectionPolicy).map((label) => label.join('='));
 
+/** The wait while the operator is not allowed to read admission policies. */
 const unknown = wait(
   'ProtectionUnknown',
   'Deletion protection is unknown: the operator is not allowed to read ValidatingAdmissionPolicies.',

@@ -1,4 +1,4 @@
-// Changes members to the current spec and version, one at a time, the leader last. A member gets a new image in its
+// The rolling update: changes members to the current spec and version, one at a time, the leader last. A member gets a new image in its
 // Pod, other resources in its Pod, or a new Pod.
 // Danger avoided: a wrong change, or one restart too many, costs quorum. So each restart needs all other voters healthy
 // and connected.
@@ -9,7 +9,7 @@
 // 3. A maintenance window (gates/restart.ts).
 // 4. The steps before another version, the check of images, and the snapshot before (gates/version-gate.ts, gates/images.ts).
 // 5. A quorum without the member, and the connections of the others (below).
-// 6. A cordoned node, the PodDisruptionBudget (gates/restart.ts), and the transfer of leadership (gates/handover.ts).
+// 6. A cordoned node, the PodDisruptionBudget (gates/restart.ts), and the transfer of leadership (gates/leader-transfer.ts).
 //
 // A resize waits only for 1 and for `rollout.paused`, unless it lowers the memory limit (gates/resize.ts).
 //
@@ -78,6 +78,7 @@ export const rollout: Rule = {
   },
 };
 
+/** Passes the remaining gates in order, and then updates the next member. */
 const next = (o: Observed, behind: readonly Member[]): Verdict | undefined =>
   triedInVain(o, behind) ??
   closed(o, behind) ??
@@ -86,7 +87,7 @@ const next = (o: Observed, behind: readonly Member[]): Verdict | undefined =>
   snapshotGate(o) ??
   restart(o, behind);
 
-/** All members run, but none with the new spec: the first member was replaced. The next member would fail too. */
+/** Stalls if the trial member did not start with the new spec, and was replaced. All members run, but the next one would fail too. */
 function triedInVain(o: Observed, behind: readonly Member[]): Verdict | undefined {
   const trial = trialOf(o);
   if (trial === undefined || o.members.some((m) => isVoter(m) && m.name === trial.member)) return undefined;
@@ -112,7 +113,7 @@ function paused(o: Observed, behind: readonly Member[]): Verdict | undefined {
   });
 }
 
-/** Checked before each member, so a rollout can stop between two members. */
+/** Waits for a maintenance window. Checked before each member, so a rollout can stop between two members. */
 function closed(o: Observed, behind: readonly Member[]): Verdict | undefined {
   const waiting = behind.every((m) => isResizable(o, m))
     ? 'A lower `resources.limits.memory` can kill etcd, so it waits for a maintenance window.'
@@ -122,7 +123,7 @@ function closed(o: Observed, behind: readonly Member[]): Verdict | undefined {
   return outsideWindows(o, `${whyRestart(o, behind)} ${waiting}`, meanwhile);
 }
 
-/** All members have the current spec. The last restart can still fail. */
+/** Waits for the last restart, which can still fail although all members have the current spec. Stalls if a member runs a wrong version. */
 function waitForLast(o: Observed, voters: readonly Member[]): Verdict | undefined {
   const wrong = voters.filter((m) => wrongVersionOf(o, m) !== undefined);
   if (wrong.length > 0) {
@@ -134,7 +135,7 @@ function waitForLast(o: Observed, voters: readonly Member[]): Verdict | undefine
   return wait('RollingOut', `All members have the new spec. The rollout waits for ${whoAndWhy(o, last)}.`);
 }
 
-/** Members that are about to leave need no restart. Other rules report who joins and who leaves. */
+/** Holds back restarts while members join or leave: those that are about to leave need no restart. Other rules report who joins and who leaves. */
 function waitForMembers(o: Observed, behind: readonly Member[]): Verdict | undefined {
   const isMoving = o.members.some(isLearner) || newMembers(o).length > 0 || leavingMembers(o).size > 0;
   if (!isMoving && voterCount(o) === wantedSize(o)) return undefined;
@@ -143,7 +144,7 @@ function waitForMembers(o: Observed, behind: readonly Member[]): Verdict | undef
   });
 }
 
-/** Only one member can be down at a time, and that must be the member that restarts. */
+/** Holds back the next restart until all voters are well. Only one member can be down at a time, and that must be the member that restarts. */
 function waitForVoters(o: Observed, behind: readonly Member[]): Verdict | undefined {
   const unready = o.members.filter((m) => isVoter(m) && !(isWell(o, m) && (isReady(m) || isFollowing(o, m))));
   if (unready.length === 0) return undefined;
@@ -163,7 +164,7 @@ function waitForVoters(o: Observed, behind: readonly Member[]): Verdict | undefi
   return restartUnwell(o, unready) ?? wait(isUnderWay ? 'RollingOut' : 'WaitingForVoters', message, trial);
 }
 
-/** The cause for one member. For several, `status.members` has the causes. */
+/** The names of the members, with the cause if there is only one. For several, `status.members` has the causes. */
 function whoAndWhy(o: Observed, members: readonly Member[]): string {
   const [first] = members;
   return first === undefined || members.length > 1 ? namesOf(members) : `${first.name}: ${whatIsMissing(o, first)}`;
@@ -175,12 +176,13 @@ function whatIsMissing(o: Observed, m: Member): string {
   return isChanging(m) ? 'it is about to restart' : 'it is not ready yet';
 }
 
+/** Whether the member is about to restart because its Pod was changed. */
 const isChanging = (m: Member): boolean => m.pod?.changing === true;
 
-/** With the readiness gate, which `isWell` checks, the kubelet reports Ready a second later. */
+/** Whether the Pod's containers are ready. With the readiness gate, which `isServingAndCaughtUp` checks, the kubelet reports Ready a second later. */
 const isReady = (m: Member): boolean => m.pod?.containersReady === true;
 
-/** By all that etcd says. The kubelet can still say that the Pod is not ready. */
+/** Whether the member is healthy, in quorum, caught up and on the right version, as etcd reports it. The kubelet can still say that the Pod is not ready. */
 const isWell = (o: Observed, m: Member): boolean =>
   isHealthy(m) &&
   m.pod?.inQuorum === true &&
@@ -190,8 +192,8 @@ const isWell = (o: Observed, m: Member): boolean =>
   (lagOf(o, m) ?? Infinity) <= caughtUp;
 
 /**
- * A kubelet reports Ready a second or two after etcd answers. The operator does not wait for that if clients still reach
- * another member. But the first member with the new spec must prove that the kubelet will report it as Ready.
+ * Whether the rollout may go on before this updated member's Pod is Ready. A kubelet reports Ready a second or two after etcd answers. The operator does
+ * not wait for that if clients still reach another member. But the first member with the new spec must prove that the kubelet will report it as Ready.
  */
 function isFollowing(o: Observed, m: Member): boolean {
   const others = o.members.filter((other) => isVoter(other) && other !== m);
@@ -203,10 +205,10 @@ function isFollowing(o: Observed, m: Member): boolean {
   );
 }
 
-/** This observation has read metrics, from the port that the kubelet probes. */
+/** Whether this observation has read metrics from the port that the kubelet probes. */
 const answersProbes = (m: Member): boolean => answerOf(m)?.activePeers !== undefined && m.pod?.needsProbes !== true;
 
-/** A member that does not work loses nothing by a restart, and the new spec perhaps repairs it. */
+/** Updates the only unhealthy member first: it loses nothing by a restart, and the new spec perhaps repairs it. */
 function restartUnwell(o: Observed, unready: readonly Member[]): Verdict | undefined {
   const [m] = unready.filter((each) => isOutdated(o, each) && (isSeenUnwell(o, each) || isRestartable(o, each)));
   if (m === undefined || unready.length > 1 || trialOf(o) !== undefined) return undefined;
@@ -215,10 +217,13 @@ function restartUnwell(o: Observed, unready: readonly Member[]): Verdict | undef
   return actIfAny('RestartingMember', message, update(o, m, deletePod)) ?? snapshotGate(o);
 }
 
-/** The member answers, so it is seen to be unwell. */
+/** Whether the member answers, and has been unhealthy for 30 s. */
 const isSeenUnwell = (o: Observed, m: Member): boolean => m.answer.reachable && seenFor(o, unwellTimer(m), unwellMs);
 
-/** The new Pod is created at once. Its age then shows that the member was down before. */
+/**
+ * Whether the member has been down for 30 s on a live node, and needs a new Pod. That is created at once, and its age then shows that the member was
+ * down before.
+ */
 function isRestartable(o: Observed, m: Member): boolean {
   const version = versionAllowedNow(o, m);
   const hasEnded = m.pod !== undefined && m.pod.container.state !== 'running' && !isOnDeadNode(o, m);
@@ -232,8 +237,8 @@ function isRestartable(o: Observed, m: Member): boolean {
 }
 
 /**
- * No steps while the member has to wait for its next version. No steps either if a new Pod would lose data in memory:
- * another member replaces this one.
+ * The steps that update the member. None while it has to wait for its next version, and none if a new Pod would lose data in memory: another member
+ * replaces this one.
  */
 function update(o: Observed, m: Member, end: EndPod): readonly Step[] {
   const version = versionAllowedNow(o, m);
@@ -241,8 +246,10 @@ function update(o: Observed, m: Member, end: EndPod): readonly Step[] {
   return isInMemory(o, m) && needsNewPod(o, m, version) ? [] : stepsToUpdate(o, m, version, end);
 }
 
+/** How long a member must be unhealthy before the rollout restarts it out of order. */
 const unwellMs = 30_000;
 
+/** Chooses the next member, and updates it if the others keep a connected quorum. */
 function restart(o: Observed, behind: readonly Member[]): Verdict | undefined {
   const leader = leaderOf(o);
   // First a member that the budget has counted: for two minutes, Kubernetes allows no other one.
@@ -272,12 +279,13 @@ function restart(o: Observed, behind: readonly Member[]): Verdict | undefined {
   return change(o, m, behind);
 }
 
+/** Resizes the member in place or restarts it, once node, PodDisruptionBudget and leadership allow it. */
 const change = (o: Observed, m: Member, behind: readonly Member[]): Verdict | undefined =>
   isResizable(o, m)
     ? (budgetAllows(o, m) ?? resizeSpared(o, m, behind))
     : (waitForNode(o, m) ?? budgetAllows(o, m) ?? handOverBefore(o, m, 'is restarted') ?? restartNow(o, m, behind));
 
-/** With what the member restarts, or for whom. */
+/** With what the member restarts, or for whom, as the end of a sentence. */
 const how = (o: Observed, m: Member): string => {
   if (!isBehind(o, m)) return isAskedToRestart(o, m) ? `as ${whoAsks(o)}` : 'to defragment its database';
   const version = nextVersionOf(o, m);

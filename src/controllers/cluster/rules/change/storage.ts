@@ -39,7 +39,7 @@ export const storage: Rule = {
   },
 };
 
-/** The member keeps its volume, or is to be replaced because of the volume. */
+/** Whether the member keeps its volume, or is to be replaced because of the volume. */
 function hasVolume(o: Observed, m: Member): boolean {
   const { claim, latch } = m;
   if (claim === undefined || claim.deleting || latch.removed !== undefined || isFormer(o, m)) return false;
@@ -47,8 +47,8 @@ function hasVolume(o: Observed, m: Member): boolean {
 }
 
 /**
- * The rules `departures` and `scale` report members that are being replaced. No other volume grows meanwhile: the
- * driver could fail there as well.
+ * Reports members whose storage differs from the spec, and cannot be changed in place. The rules `departures` and `scale` report members that are being
+ * replaced. No other volume grows meanwhile: the driver could fail there as well.
  */
 function reportFixed(o: Observed, fixed: readonly Member[]): Verdict | undefined {
   const why = shortfalls(o, fixed);
@@ -61,13 +61,16 @@ function reportFixed(o: Observed, fixed: readonly Member[]): Verdict | undefined
   return fixed.some((m) => isReplacedForSpec(o, m)) ? undefined : whyNotReplaced(o, why);
 }
 
-/** The cause of the first member stands for all: most often it is the same. */
+/** How the storage differs from the spec. The cause of the first member stands for all: most often it is the same. */
 function shortfalls(o: Observed, members: readonly Member[]): string {
   const first = members.flatMap((m) => volumeShortfall(o, m) ?? [])[0] ?? '';
   return members.length === 1 ? `${first}.` : `The storage of ${namesOf(members)} differs from the spec. ${first}.`;
 }
 
-/** Other rules report a replacement that waits for a version, an image, or another member. */
+/**
+ * Reports a replacement that waits for a pause, a downgrade or a maintenance window. Other rules report one that waits for a version, an image, or
+ * another member.
+ */
 function whyNotReplaced(o: Observed, why: string): Verdict | undefined {
   if (o.cluster.spec.rollout.paused)
     return wait('RolloutPaused', why, {
@@ -82,8 +85,8 @@ function whyNotReplaced(o: Observed, why: string): Verdict | undefined {
 }
 
 /**
- * No member restarts until its volume has grown, or it would restart twice. Exception: a file system that grows with a
- * new Pod, which the rule `rollout` creates.
+ * Waits for volume expansions in progress. No member restarts until its volume has grown, or it would restart twice. Exception: a file system that grows
+ * with a new Pod, which the rule `rollout` creates.
  */
 function waitForGrowth(o: Observed, small: readonly OnVolume[]): Verdict | undefined {
   const asked = small.filter(({ claim }) => isSizeRequested(o.cluster.spec, claim));
@@ -105,7 +108,7 @@ function progressOf(o: Observed, m: OnVolume): string {
   return `The kubelet grows the file system of ${m.name} to ${size}`;
 }
 
-/** While a member is down, only the volume of that member grows: it is perhaps full, and the reason. */
+/** Expands one volume, that of the leader last. While a member is down, only its own volume grows: it is perhaps full, and the reason. */
 function grow(o: Observed, small: readonly OnVolume[], count: number): Verdict | undefined {
   const toAsk = small.filter(({ claim }) => !isSizeRequested(o.cluster.spec, claim));
   const down = presumedVoters(o).filter((m) => !isHealthy(m));
@@ -125,6 +128,7 @@ function grow(o: Observed, small: readonly OnVolume[], count: number): Verdict |
   );
 }
 
+/** Raises the storage request of the member's PVC to the size in the spec. */
 function ask(o: Observed, { name, claim }: OnVolume, nth: string): Verdict | undefined {
   const { size } = o.cluster.spec.storage;
   const isKnown = o.classes?.[claim.storageClassName ?? ''] !== undefined;
@@ -133,5 +137,5 @@ function ask(o: Observed, { name, claim }: OnVolume, nth: string): Verdict | und
   return yielding(act('GrowingVolume', message, [step], isKnown ? {} : { action: orReplace }));
 }
 
-/** The operator cannot read the StorageClass, so it does not know whether volumes can grow. */
+/** The advice if the operator cannot read the StorageClass, and so does not know whether volumes can grow. */
 const orReplace = 'If Kubernetes refuses the request, set `spec.storage.updatePolicy: Replace`.';

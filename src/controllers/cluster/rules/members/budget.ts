@@ -26,8 +26,8 @@ export const budget: Rule = {
 };
 
 /**
- * Counts a learner that is about to become a voter. A learner that still copies data does not count, because the budget
- * would block drains for that time. Once raised, the budget stays until the learner votes or leaves.
+ * The number of voters, plus a learner that is about to be promoted. One that still catches up does not count, because the budget would block drains for
+ * that time. Once raised, the budget stays until the learner votes or leaves.
  */
 function votersSoon(o: Observed): number {
   const voters = voterCount(o);
@@ -55,9 +55,10 @@ function apply({ budget }: Observed, desired: Budget): Act | undefined {
   ]);
 }
 
+/** `minAvailable` of the PodDisruptionBudget: a quorum of the voters. */
 export const minAvailable = (voters: number): number => quorum(voters);
 
-/** No budget for a single voter: its node could never be drained. */
+/** The PodDisruptionBudget for this many voters. None for a single voter: its node could never be drained. */
 export function desiredBudget({ cluster, voters }: { cluster: ClusterName; voters: number }): Budget | undefined {
   if (voters <= 1) return undefined;
   const voter: Role = 'voter';

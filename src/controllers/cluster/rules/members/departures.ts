@@ -1,4 +1,4 @@
-// Voters that never come back leave when a replacement is ready. Voters that still serve leave when enough others vote.
+// Removes voters. Those that never come back leave when a replacement is ready. Those that still serve leave when enough others vote.
 // Each removal changes quorum, so all checks are about the cluster after it.
 import { failuresTolerated, mayRemoveVoter } from '../../../../etcd/quorum.ts';
 import { isRaised } from '../../assess/alarms.ts';
@@ -39,10 +39,7 @@ export const departures: Rule = {
   },
 };
 
-/**
- * Deletes the note that a member is to be removed. Otherwise a later removal by hand would look like one by the
- * operator.
- */
+/** Clears the removal note of members that no longer have to leave. Otherwise a later removal by hand would look like one by the operator. */
 function keepMembers(o: Observed): Verdict | undefined {
   const kept = o.members.filter(
     (m) => m.listed !== undefined && m.latch.removed !== undefined && !leavingMembers(o).has(m),
@@ -55,6 +52,7 @@ function keepMembers(o: Observed): Verdict | undefined {
   );
 }
 
+/** Removes a voter that never comes back, once its replacement is ready and quorum does not need it. */
 function removeLost(o: Observed): Verdict | undefined {
   const lost = o.members.filter((m) => isVoter(m) && neverReturns(o, m));
   const [first, ...others] = lost;
@@ -67,7 +65,7 @@ function removeLost(o: Observed): Verdict | undefined {
   return waitForReplacement(o, first, others, `The operator removes ${first.name} when the replacement is ready.`);
 }
 
-/** With the cause for the first member only. The others have this text when it is their turn. */
+/** Waits for the replacement of `first`, and names the cause for that member only. The others get this text when they are next. */
 function waitForReplacement(o: Observed, first: Member, others: readonly Member[], next: string): Verdict {
   const ready = heldNewMembers(o);
   const coming = newMembers(o).filter((m) => !ready.includes(m));
@@ -78,8 +76,8 @@ function waitForReplacement(o: Observed, first: Member, others: readonly Member[
 }
 
 /**
- * A member without a PVC that the operator cannot reach possibly still runs, and the others need it. So only members
- * that are seen to run count.
+ * Whether the other voters are a quorum. Only those that are seen to run count: a member without a PVC that the operator cannot reach possibly still
+ * runs, and the others need it.
  */
 function isQuorumWithout(o: Observed, m: Member): boolean {
   const rest = o.members.filter((other) => isVoter(other) && other !== m);
@@ -87,12 +85,13 @@ function isQuorumWithout(o: Observed, m: Member): boolean {
 }
 
 /**
- * The operator sees the member, or a voter does. A voter still reports a peer on a lost node as connected, so that does
+ * Whether the member is healthy, or a healthy voter reports a connection to it. A voter still reports a peer on a lost node as connected, so that does
  * not count.
  */
 const isSeenToRun = (o: Observed, m: Member): boolean =>
   isHealthy(m) || (!isOnDeadNode(o, m) && healthyVoters(o).some((v) => isDisconnected(o, v, m) === false));
 
+/** Postpones the removal while quorum possibly needs the member. */
 function waitForQuorum(o: Observed, m: Member): Verdict {
   const down = o.members.filter((other) => isVoter(other) && other !== m && !isSeenToRun(o, other));
   const message = `Quorum possibly still needs ${m.name}, because ${whoIsNot('healthy', o, down)}.`;
@@ -100,8 +99,8 @@ function waitForQuorum(o: Observed, m: Member): Verdict {
 }
 
 /**
- * The replacement is ready, or none is needed. If voters are missing anyway, ready members fill these places first. But
- * not if etcd accepts no member, because too many are down: then the lost member must leave first.
+ * Whether a lost voter may be removed now: its replacement is ready, or none is needed. If voters are missing anyway, ready members fill these places
+ * first. But not if etcd accepts no member, because too many are down: then the lost member must leave first.
  */
 function canLeaveFirst(o: Observed): boolean {
   if (voterCount(o) > wantedSize(o)) return true;
@@ -112,10 +111,10 @@ function canLeaveFirst(o: Observed): boolean {
   return learnerOf(o) === undefined ? !mayAdd(o) : !mayVote(o);
 }
 
-/** A member with wrong data leaves before members that only have to go. */
+/** Removes a voter with wrong data when that is safe. It goes before members that leave for other reasons. */
 function removeCorrupt(o: Observed): Verdict | undefined {
   const [first, ...others] = [...corruptVoters(o)].sort(sooner(o));
-  // The rules for learners remove a copy of wrong data first. Later, nothing would show that its data is wrong.
+  // The rules for learners first remove a learner that received wrong data. Later, nothing would show that its data is wrong.
   const hasCopy = o.members.some(isLearner) && isCopyInDoubt(o);
   if (first === undefined || hasCopy) return undefined;
   const unwell = unwellBeside(o, corruptVoters(o));
@@ -132,6 +131,7 @@ function removeCorrupt(o: Observed): Verdict | undefined {
   return notSafe(o, first) ?? handOverBefore(o, first, 'is removed') ?? waitForNewLeader(o, first) ?? remove(o, first);
 }
 
+/** Whether the replacement of a corrupt voter is far enough for its removal, or cannot be waited for. */
 function isReplaceable(o: Observed, m: Member): boolean {
   if (voterCount(o) > wantedSize(o)) return true;
   // Until the wrong member has left, the alarm stops all writes.
@@ -140,9 +140,10 @@ function isReplaceable(o: Observed, m: Member): boolean {
   return voterCount(o) < wantedSize(o) && stayingVoters(o).length >= 3;
 }
 
+/** What the replacement must be before the corrupt voter leaves, as the end of a sentence. */
 const whenReady = (o: Observed, m: Member): string => (leavesFirst(o, m) ? 'is ready' : 'is a voter');
 
-/** A write can still be on its way to the old leader. */
+/** Waits for one more observation after a leader change: a write can still be on its way to the old leader. */
 function waitForNewLeader(o: Observed, m: Member): Verdict | undefined {
   const leader = leaderOf(o);
   if (leader === undefined || seenSince(o, leadsTimer(leader)) !== undefined) return undefined;
@@ -151,6 +152,7 @@ function waitForNewLeader(o: Observed, m: Member): Verdict | undefined {
   });
 }
 
+/** Removes a leaving voter that still serves, once there are more voters than wanted. */
 function removeServing(o: Observed): Verdict | undefined {
   const serving = [...leavingMembers(o).keys()].filter((m) => isVoter(m) && !neverReturns(o, m)).sort(sooner(o));
   const [first, ...others] = serving;
@@ -163,10 +165,11 @@ function removeServing(o: Observed): Verdict | undefined {
 const removedWhen = (o: Observed, m: Member, when: string): string =>
   `${m.name} must leave${becauseOf(o, m)}. The operator removes it when ${when}.`;
 
-/** Unhealthy members first, the leader last. */
+/** Comparator for removals: unhealthy members first, the leader last. */
 const sooner = (o: Observed) => (a: Member, b: Member) => rank(o, a) - rank(o, b);
 const rank = (o: Observed, m: Member): number => Number(isHealthy(m)) + 2 * Number(leaderOf(o) === m);
 
+/** Waits if the remaining voters would lack a healthy, connected quorum. */
 function notSafe(o: Observed, m: Member): Verdict | undefined {
   const count = { voters: voterCount(o), healthy: healthyVoters(o).length };
   if (!mayRemoveVoter(count, isHealthy(m))) {
@@ -180,7 +183,7 @@ function notSafe(o: Observed, m: Member): Verdict | undefined {
   return wait('WaitingForConnections', message, { next: removedWhen(o, m, 'the others are connected') });
 }
 
-/** The reason is noted on the PVC first: it decides later whether the PVC is deleted. */
+/** Removes the voter from etcd. The reason is noted on the PVC first: it decides later whether the PVC is deleted. */
 function remove(o: Observed, m: Member): Verdict {
   const via = leaderOf(o)?.name;
   const leaving = leavingOf(o, m);

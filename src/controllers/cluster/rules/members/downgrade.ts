@@ -35,33 +35,40 @@ export const downgrade: Rule = {
   },
 };
 
-/** Also a downgrade that is done: etcd ends it only when every member answers. */
+/** Whether the operator may cancel the downgrade: it is its own, wanted, or done. etcd ends a finished one only when every member answers. */
 const isCancellable = (o: Observed, to: string): boolean => isOurs(o, to) || isWanted(o, to) || isDone(o, to);
 
+/** Cancels the downgrade so that members can join. */
 function interrupt(o: Observed, to: string, first: string): Verdict | undefined {
   const message = `The operator cancels the downgrade to ${to}: ${first} first, and no member can join during a downgrade.`;
   return cancelDowngrade(o, message, isWanted(o, to) ? { next: 'The downgrade then starts again.' } : {});
 }
 
-/** Members that still work have to leave, or the spec asks for more members. */
+/** Whether members must join: some that still work have to leave, or the spec asks for more. */
 const isMissing = (o: Observed): boolean =>
   stayingVoters(o).length + (stayingLearner(o) === undefined ? 0 : 1) < wantedSize(o);
 
+/** Reports a downgrade that another tool has enabled. */
 const foreign = (o: Observed, to: string): Held =>
   wait('ForeignDowngrade', `No member can join: another tool has enabled a downgrade to ${to}.`, {
     action: `To continue with it, set \`spec.version\` to a ${to} version. To stop it, run ${etcdctl(o, 'downgrade cancel')}.`,
     lacks: ['own downgrade'],
   });
 
+/** Whether this operator has enabled the downgrade. */
 const isOurs = (o: Observed, to: string): boolean => o.cluster.status?.downgrade === to;
 
+/** Whether the upgrade path to the version of the spec still needs this downgrade. */
 const isWanted = (o: Observed, to: string): boolean => {
   const next = upgradePath(o)?.path[0];
   if (next === undefined || isMinorAbove(next, `${to}.0`)) return false;
   return minorOf(next) === to || isOurs(o, to);
 };
 
-/** A member in memory loses its data with its Pod, so it keeps its Pod until replacements can join. */
+/**
+ * Reports members that get only the new image during the downgrade. A member in memory loses its data with its Pod, so it keeps its Pod until
+ * replacements can join.
+ */
 function waitForImages(o: Observed, to: string): Held | undefined {
   const inMemory = o.members.filter((m) => isVoter(m) && isPostponed(o, m));
   if (inMemory.length === 0) return undefined;
@@ -72,12 +79,12 @@ function waitForImages(o: Observed, to: string): Held | undefined {
   );
 }
 
-/** etcd notices within five seconds. */
+/** Whether no voter runs a newer minor any more. etcd notices that within five seconds. */
 const isDone = (o: Observed, to: string): boolean =>
   o.members.every((m) => !isVoter(m) || !isMinorAbove(answerOf(m)?.version ?? m.latch.version ?? '', `${to}.0`));
 
 /**
- * The downgrade that this operator has enabled, or is about to enable. It is kept until every voter reports that none
+ * The value of `status.downgrade`: the downgrade that this operator has enabled, or is about to enable. It is kept until every voter reports that none
  * is enabled.
  */
 export function orderedDowngrade(o: Observed, orders: string | undefined): string | undefined {

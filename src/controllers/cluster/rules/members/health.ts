@@ -28,16 +28,18 @@ export const health: Rule = {
   },
 };
 
+/** Whether another rule reports this member, because it leaves, restarts or defragments. */
 const isReportedElsewhere = (o: Observed, m: Member): boolean =>
   leavingOf(o, m) !== undefined || isRestarting(o, m) || isDefragmenting(m);
 
+/** Says how many more members the cluster can lose. */
 function impact(o: Observed): string {
   const more = failuresTolerated(voterCount(o), healthyVoters(o).length);
   if (more <= 0) return 'The cluster works, but cannot lose another member.';
   return `The cluster works, and can lose ${String(more)} more ${more === 1 ? 'member' : 'members'}.`;
 }
 
-/** What follows for which members. The time of a replacement is in `untilTime`, so the text stays the same. */
+/** What happens next to the unhealthy members, and what the user can do. The time of a replacement is in `untilTime`, so the text stays the same. */
 function outlookOf(o: Observed, sick: readonly Member[]): Pick<Held, 'next' | 'action'> {
   const all = outlooks.flatMap((outlook) => {
     const members = sick.filter((m) => outlooks.find(({ is }) => is(o, m)) === outlook);
@@ -49,12 +51,13 @@ function outlookOf(o: Observed, sick: readonly Member[]): Pick<Held, 'next' | 'a
   return { next: all.map(({ next }) => next).join(' '), ...(action === '' ? {} : { action }) };
 }
 
+/** One case of an unhealthy member: a predicate, and the texts on what happens next. */
 interface Outlook {
   readonly is: (o: Observed, m: Member) => boolean;
   readonly words: (o: Observed, members: readonly Member[]) => { readonly next: string; readonly action?: string };
 }
 
-/** The first that applies to a member. */
+/** The cases of unhealthy members. The first that applies to a member counts. */
 const outlooks: readonly Outlook[] = [
   {
     is: (_, m) => isInconsistent(m),
@@ -142,7 +145,7 @@ const outlooks: readonly Outlook[] = [
 
 const notReplaced = (members: readonly Member[]): string => `The operator does not replace ${namesOf(members)}`;
 
-/** Otherwise the reports of other members are some seconds old. */
+/** Whether the container runs on a live node. If not, connections that other members report are some seconds old. */
 const isRunning = (o: Observed, m: Member): boolean =>
   m.pod?.container.state === 'running' && !m.pod.deleting && !isOnDeadNode(o, m);
 

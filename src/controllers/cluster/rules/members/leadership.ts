@@ -1,4 +1,4 @@
-// A transfer of leadership takes milliseconds. An election stops writes for about a second.
+// Transfers leadership away from unsuitable members. A transfer takes milliseconds, and an election stops writes for about a second.
 // Why a leader that is mistaken about a voter hands over: docs/decisions/0006-when-a-member-is-connected.md
 import { votersWithRightData } from '../../assess/comparison.ts';
 import { leaderMisjudges, reportsConnection } from '../../assess/connections.ts';
@@ -40,7 +40,7 @@ export const leadership: Rule = {
   },
 };
 
-/** The oldest EtcdOperation first. The controller of operations ends it when the member leads. */
+/** Carries out the oldest MoveLeader operation. The operation controller completes it when the member leads. */
 function moveAsAsked(o: Observed, leader: Member) {
   const task = acceptedTasks(o, 'MoveLeader')[0];
   const next = leaderCandidates(o, leader).find((m) => m.name === task?.spec.member && m.pod?.inQuorum === true);
@@ -49,9 +49,10 @@ function moveAsAsked(o: Observed, leader: Member) {
   return yielding(act('MovingLeader', message, [moveLeaderTo(next, leader)]));
 }
 
+/** Whether a member is suitable as the next leader. */
 type Fitness = (o: Observed, next: Member) => boolean;
 
-/** The act yields: a transfer that fails must not stop a repair. */
+/** Transfers leadership to the best suitable candidate, if `why` is set. The act yields: a transfer that fails must not stop a repair. */
 function move(o: Observed, leader: Member, why: string | undefined, isFit: Fitness) {
   const [next] =
     why === undefined ? [] : leaderCandidates(o, leader).filter((m) => m.pod?.inQuorum === true && isFit(o, m));
@@ -65,22 +66,25 @@ const whyCordoned = (o: Observed, leader: Member): string | undefined =>
 
 const isOnOpenNode: Fitness = (o, next) => !isOnCordonedNode(o, next);
 
-/** First a learner leaves that has possibly copied its data. */
+/** The cause for a transfer if the leader has wrong data. Not while there is a learner: it has possibly received that data, and leaves first. */
 const whyCorruptLeader = (o: Observed, leader: Member): string | undefined =>
   corruptVoters(o).includes(leader) && !o.members.some(isLearner) ? 'most voters have other data' : undefined;
 
 const hasRightData: Fitness = (o, next) => votersWithRightData(o).includes(next);
 
-/** Such a leader cannot hand over to these members when it ends, and etcd refuses to add members meanwhile. */
+/**
+ * The cause for a transfer if the leader wrongly reports healthy voters as disconnected. It cannot hand over to them when it stops, and etcd refuses to
+ * add members meanwhile.
+ */
 function whyMisjudging(o: Observed, leader: Member): string | undefined {
   const peers = healthyVoters(o).filter((m) => leaderMisjudges(o, leader, m));
   return peers.length === 0 ? undefined : `${leader.name} wrongly reports ${namesOf(peers)} as disconnected`;
 }
 
 /**
- * If no voter sees all others as connected, another leader does not help, and etcd refuses new members for ever. Only a
- * restart makes new connections. With two voters it costs quorum for some seconds, which no PodDisruptionBudget allows:
- * so this is a deletion, not an eviction.
+ * Restarts a voter that the leader wrongly reports as disconnected. If no voter sees all others as connected, another leader does not help, and etcd
+ * refuses new members for ever. Only a restart makes new connections. With two voters it costs quorum for some seconds, which no PodDisruptionBudget
+ * allows: so this is a deletion, not an eviction.
  */
 function reconnect(o: Observed, leader: Member) {
   if (o.refused?.plan !== 'AddingLearner') return undefined;
@@ -93,6 +97,7 @@ function reconnect(o: Observed, leader: Member) {
   return actIfAny('ReconnectingMember', message, deletePod(peer), outage);
 }
 
+/** How long the leader must wrongly report a voter as disconnected before that voter is restarted. */
 const hopelessMs = 30_000;
 
 const isConnectedToAll: Fitness = (o, next) => healthyVoters(o).every((m) => m === next || reportsConnection(next, m));

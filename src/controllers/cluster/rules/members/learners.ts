@@ -41,7 +41,7 @@ export const learners: Rule = {
   },
 };
 
-/** A learner has no vote, so its removal is safe. Another one is created if the cluster needs it. */
+/** Removes the learner, which is safe because it has no vote. Another one is created if the cluster needs it. */
 function remove(o: Observed, m: Member, leaving: Leaving): Verdict {
   const via = leaderOf(o)?.name;
   if (via === undefined || m.listed === undefined)
@@ -55,6 +55,7 @@ function remove(o: Observed, m: Member, leaving: Leaving): Verdict {
   ]);
 }
 
+/** Waits until the learner is healthy and latched, and was seen caught up twice. */
 function waitForLearner(o: Observed, m: Member): Verdict | undefined {
   const lag = lagOf(o, m);
   // A learner that is cut off knows no new entries, so its lag looks like zero.
@@ -70,8 +71,8 @@ function waitForLearner(o: Observed, m: Member): Verdict | undefined {
 }
 
 /**
- * A learner announces its address, and serves clients when it finds that in the raft log. For about half of those that get a raft snapshot,
- * the announcement is part of the snapshot. They announce again, by default after 7 s.
+ * Waits for a learner that does not serve yet. A learner announces its address, and serves clients when it finds that in the raft log. For about half of
+ * those that get a raft snapshot, the announcement is part of the snapshot. They announce again, by default after 7 s.
  */
 function waitForAnswer(o: Observed, m: Member): Verdict {
   const message = `The learner ${m.name} cannot become a voter yet: ${fullTroubleOf(o, m)}.`;
@@ -80,7 +81,10 @@ function waitForAnswer(o: Observed, m: Member): Verdict {
   return untilReplaced(o, m, wait('WaitingForLearner', message, { next: outlook(o) }));
 }
 
-/** From 3.6 on, etcd can refuse the second announcement until the log has another entry. In an idle cluster none follows. */
+/**
+ * Writes a log entry for a silent learner. From 3.6 on, etcd can refuse its second announcement until the log has another entry. In an idle cluster none
+ * follows.
+ */
 function writeEntry(o: Observed, m: Member): Verdict | undefined {
   const [leader, after] = [leaderOf(o), raftIndexOf(o)];
   const isDue = seenFor(o, quietTimer(m, after), quietMs) && !seenFor(o, silentTimer(m), otherCauseMs);
@@ -92,15 +96,16 @@ function writeEntry(o: Observed, m: Member): Verdict | undefined {
   );
 }
 
-/** The log of a busy cluster grows sooner. */
+/** How long the raft log must stand still before the operator writes an entry. The log of a busy cluster grows sooner. */
 const quietMs = 3_000;
 
 /**
- * One entry is enough. If it did not help, the learner has another problem. On a busy machine, and while the plan waits for a person, ten seconds
- * can pass between two observations. So a shorter time would leave out the entry.
+ * No entry is written for a learner that has been silent for this long. One entry is enough. If it did not help, the learner has another problem. On a
+ * busy machine, and while the plan waits for a person, ten seconds can pass between two observations. So a shorter time would leave out the entry.
  */
 const otherCauseMs = 30_000;
 
+/** Says whether and when a learner without progress is replaced. */
 function outlook({ cluster: { spec } }: Observed): string {
   const { replaceAfter } = spec.recovery;
   return replaceAfterMs(spec) === undefined
@@ -108,20 +113,22 @@ function outlook({ cluster: { spec } }: Observed): string {
     : `If the learner makes no progress for ${replaceAfter}, the operator replaces it.`;
 }
 
-/** At the first observation without an answer the time is not known yet. */
+/** Adds the time at which the stuck learner is replaced. At the first observation without an answer, that is not known yet. */
 function untilReplaced(o: Observed, m: Member, held: Held): Held {
   const [since, after] = [seenSince(o, stuckTimer(m)), replaceAfterMs(o.cluster.spec)];
   return since === undefined || after === undefined ? held : waitUntil(since + after, held);
 }
 
-/** The exact number changes at every observation, and each change would be another write of the status. */
+/** Rounds to one significant digit: the exact number changes at every observation, and each change would be another write of the status. */
 const roughly = (entries: number): string => String(Number(entries.toPrecision(1)));
 
+/** Whether the learner was already caught up at the previous observation. */
 function wasCaughtUp(o: Observed, m: Member): boolean {
   const before = o.earlier?.learners[m.listed?.id ?? ''];
   return before !== undefined && before <= caughtUp;
 }
 
+/** Postpones the promotion while too few voters are healthy, or while a second voter would have no third member ready. */
 function waitForOthers(o: Observed, m: Member): Verdict | undefined {
   const voters = voterCount(o);
   const healthy = healthyVoters(o).length;
@@ -141,13 +148,15 @@ function waitForOthers(o: Observed, m: Member): Verdict | undefined {
   );
 }
 
+/** Says why the new members are not ready, if there are any. */
 function whatThirdLacks(o: Observed): string {
   const coming = newMembers(o);
   return coming.length === 0 ? '' : ` ${whoIsNot('ready', o, coming)}.`;
 }
 
 /**
- * In an idle cluster, a learner that is cut off looks caught up. As one of two voters it would stop all writes at once.
+ * Promotes a second voter only when the leader reports a connection to it. In an idle cluster, a learner that is cut off looks caught up. As one of two
+ * voters it would stop all writes at once.
  */
 function waitForConnection(o: Observed, m: Member): Verdict | undefined {
   const leader = leaderOf(o);

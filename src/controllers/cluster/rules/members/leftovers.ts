@@ -1,4 +1,4 @@
-// First the Pod, the ticket and the Service of a removed member are deleted, then its PVC.
+// Cleans up after removed members: first deletes the Pod, the ticket and the Service, then the PVC.
 import { listed } from '../../../../values/sentence.ts';
 import { mayHavePod } from '../../assess/data.ts';
 import { clusterName, hasStarted, isRemoved } from '../../assess/identity.ts';
@@ -26,10 +26,14 @@ export const leftovers: Rule = {
   },
 };
 
-/** Only a ticket or a Service, or a Pod whose PVC is deleted: none can become a member. A Pod with data in memory has no PVC. */
+/**
+ * Whether only objects are left that cannot become a member: a ticket, a Service, or a Pod whose PVC is deleted. A Pod with data in memory has no PVC,
+ * and does not count.
+ */
 const isOrphan = ({ listed, claim, claimGone, pod }: Member): boolean =>
   listed === undefined && claim === undefined && (pod === undefined || (claimGone === true && pod.medium !== 'Memory'));
 
+/** Whether the member was removed from etcd, or only orphaned objects are left of it. */
 const isLeftover = (o: Observed, m: Member): boolean => isRemoved(o, m) || isOrphan(m);
 
 function cleanUp(o: Observed): Verdict | undefined {
@@ -44,7 +48,8 @@ function cleanUp(o: Observed): Verdict | undefined {
 }
 
 /**
- * The reason is noted first. Without Pod and ticket, only the note tells a removed member from a member that is down.
+ * The steps that delete Pod, ticket and Service. The reason is noted first: without Pod and ticket, only the note tells a removed member from one that
+ * is down.
  */
 function cleaning(m: Member): readonly Step[] {
   const { claim } = m;
@@ -57,12 +62,14 @@ function cleaning(m: Member): readonly Step[] {
   ];
 }
 
+/** The kind of object that each step deletes, for messages. */
 const partOf: Readonly<Partial<Record<Step['kind'], string>>> = {
   DeletePod: 'Pod',
   DeleteTicket: 'ConfigMap',
   DeleteService: 'Service',
 };
 
+/** The removal reason on the PVC. Without one, the member was removed by hand. */
 const removalOf = (m: Member): Removal => m.latch.removed ?? 'ByHand';
 
 const reasons: Readonly<Record<Removal, string>> = {
@@ -78,6 +85,7 @@ const reasons: Readonly<Record<Removal, string>> = {
 const whyLeft = (m: Member): string =>
   isOrphan(m) && m.latch.removed === undefined ? 'it is not a member and has no PVC' : reasons[removalOf(m)];
 
+/** Says whether and when the PVC of a removed member is deleted. */
 function fateOfClaim(o: Observed, m: Member): { readonly next?: string; readonly action?: string } {
   if (m.claim === undefined || m.claim.deleting) return {};
   if (!isGivenUp(o, m)) {
@@ -91,13 +99,13 @@ function fateOfClaim(o: Observed, m: Member): { readonly next?: string; readonly
   return { next: `The operator deletes the PVC when ${healthy}.` };
 }
 
-/** No acknowledged write depends on this data, so its deletion does not wait for healthy voters. */
+/** The removals whose PVC is deleted without waiting for healthy voters, each with its reason: no acknowledged write depends on that data. */
 const whyAtOnce: Readonly<Partial<Record<Removal, string>>> = {
   NeverJoined: 'The PVC never held data',
   NeverVoted: 'No write depends on the data of a learner, and storage.retention.whenReplaced is Delete',
 };
 
-/** As the spec says, and only for the same PVC and volume that the member ran on. */
+/** Whether the retention policy deletes the PVC. Only ever the same PVC and volume that the member ran on. */
 function isGivenUp(o: Observed, m: Member): boolean {
   if (isOther(m)) return false;
   const { whenScaled, whenReplaced } = o.cluster.spec.storage.retention;
@@ -107,7 +115,7 @@ function isGivenUp(o: Observed, m: Member): boolean {
   return removed === 'NeverJoined' && !hasStarted(m);
 }
 
-/** Another PVC or volume than the member ran on. Without a note of the PVC, a person created it. */
+/** Whether this is another PVC or volume than the member ran on. Without a note of the PVC, a person created it. */
 const isOther = (m: Member): boolean =>
   (hasStarted(m) && m.latch.claimUID === undefined) ||
   differs(m.latch.claimUID, m.claim?.uid) ||
@@ -129,9 +137,7 @@ function deleteClaim(o: Observed): Verdict | undefined {
 const settingOf = (m: Member): string =>
   `storage.retention.${removalOf(m) === 'Scaled' ? 'whenScaled' : 'whenReplaced'}`;
 
-/**
- * Not while a process can write to the PVC. The data of a voter stays until as many healthy voters as wanted have it.
- */
+/** Whether the PVC may be deleted now. Not while a process can write to it. The data of a voter stays until as many healthy voters as wanted have it. */
 function mayDeleteClaim(o: Observed, m: Member): boolean {
   if (m.claim === undefined || m.claim.deleting || m.pod !== undefined || !isGivenUp(o, m)) return false;
   if (whyAtOnce[removalOf(m)] !== undefined) return true;
@@ -139,7 +145,7 @@ function mayDeleteClaim(o: Observed, m: Member): boolean {
   return wanted > 0 && healthyVoters(o).length >= wanted;
 }
 
-/** A Pod on a dead node can stay for ever. No rule waits for it. */
+/** Reports terminating Pods of removed members. One on a dead node can stay for ever, so no rule waits for it. */
 function waitForPods(o: Observed): Verdict | undefined {
   const ending = o.members.filter((m) => m.pod?.deleting === true && m.listed === undefined && !mayHavePod(o, m));
   if (ending.length === 0) return undefined;

@@ -45,15 +45,18 @@ export const login: Rule = {
 const user: AuthEntry = { kind: 'User', user: operatorUser };
 const role: AuthEntry = { kind: 'UserRole', user: operatorUser, role: 'root' };
 
+/** Whether etcd has this user or role assignment. */
 const has = ({ auth }: Observed, entry: AuthEntry): boolean => auth?.entries.some((each) => same(each, entry)) === true;
+/** The name of the Secret with the password of the operator's user. */
 const secretOf = (o: Observed): string => tlsNames(clusterName(o).name).login;
 
-/** A certificate works whatever happens to the user. */
+/** A healthy voter with client TLS to send the calls to, preferably one that accepts certificates: a certificate works whatever happens to the user. */
 function viaOf(o: Observed): Member | undefined {
   const open = healthyVoters(o).filter((m) => currentTLS(m).client !== 'Off' && m.answer.asksForUser !== true);
   return o.auth === undefined ? undefined : (open.find((m) => !lacksCertificates(m)) ?? open[0]);
 }
 
+/** The stall while `spec.auth.users` has the name of the operator's user. */
 const nameTaken = stalled(
   'InvalidSpec',
   `Clients cannot log in with a password alone: the operator needs the name ${operatorUser} for that, and spec.auth.users has it.`,
@@ -63,7 +66,7 @@ const nameTaken = stalled(
   },
 );
 
-/** A quota on Secrets must hold up no repair. */
+/** Creates the Secret with a random password. The act yields: a quota on Secrets must hold up no repair. */
 const createSecret = (o: Observed): Verdict => ({
   yields: true,
   ...act('ChangingUsers', `The operator creates Secret ${secretOf(o)} with a random password for its own user.`, [
@@ -72,6 +75,7 @@ const createSecret = (o: Observed): Verdict => ({
   ]),
 });
 
+/** Stalls if etcd refuses the password. A Secret without a usable password is replaced if the operator created it, and stalls otherwise. */
 function unusable(o: Observed, { version, isOurs, uid }: LoginFacts): Verdict | undefined {
   const secret = secretOf(o);
   const refusal = o.earlier?.passwordsRefused?.find((each) => each.user === operatorUser && each.version === version);
@@ -88,6 +92,7 @@ function unusable(o: Observed, { version, isOurs, uid }: LoginFacts): Verdict | 
     : stalled('PasswordMissing', `${message} The operator has not created this Secret.`, { action });
 }
 
+/** Creates the operator's user, sets its password, and then gives it the role root. */
 function setUpUser(o: Observed, { version }: LoginFacts): Verdict | undefined {
   const via = viaOf(o);
   if (via === undefined || (isLoginReady(o) && has(o, role))) return undefined;
@@ -110,7 +115,10 @@ function setUpUser(o: Observed, { version }: LoginFacts): Verdict | undefined {
   ]);
 }
 
-/** A user that somebody else has created can be one that etcd gives no password. The operator replaces it, unless it depends on this user now. */
+/**
+ * The steps before and after the password is set. A user that somebody else has created can be one that etcd gives no password. The operator replaces
+ * it, unless it depends on this user now.
+ */
 function changesAt(o: Observed, via: Member): Readonly<Record<'before' | 'after', readonly AuthStep[]>> {
   const change = (entry: AuthEntry, isWanted = true): AuthStep => ({
     kind: 'ChangeAuth',
@@ -124,7 +132,10 @@ function changesAt(o: Observed, via: Member): Readonly<Record<'before' | 'after'
   return { before: [], after: has(o, role) ? [] : [change(role)] };
 }
 
-/** No client uses the member, so this waits for no maintenance window. Its vote counts, so all others must be healthy. */
+/**
+ * Restarts a member that still requires client certificates, once the operator has its password. No client uses the member, so this waits for no
+ * maintenance window. Its vote counts, so all others must be healthy.
+ */
 function restartForClients(o: Observed): Verdict | undefined {
   const all = voters(o);
   const m = all.find(
@@ -137,7 +148,7 @@ function restartForClients(o: Observed): Verdict | undefined {
   return handOverBefore(o, m, 'is restarted') ?? actIfAny('RestartingMember', message, deletePod(m));
 }
 
-/** Not while a Pod is missing: a rollout has possibly not reached this member. */
+/** Removes the operator's user and its Secret. Not while a Pod is missing: a rollout has possibly not reached this member. */
 function removeUser(o: Observed): Verdict | undefined {
   const via = isAuthOn(o) ? viaOf(o) : healthyVoters(o)[0];
   if (o.auth === undefined || via === undefined || o.members.some(({ pod }) => pod === undefined)) return undefined;

@@ -19,8 +19,8 @@ export const membership: Rule = {
 const lacksOneList = { lacks: ['one membership list'] } as const;
 
 /**
- * A change reaches the members one after another. So members that disagree once are normal, and members that disagree
- * twice are a fault.
+ * Reports members that answer different membership lists. A change reaches the members one after another. So members that disagree once are normal, and
+ * members that disagree twice are a fault.
  */
 function diverged(o: Observed): Verdict | undefined {
   if (!o.membership.known || o.membership.disagreeing === undefined) return undefined;
@@ -39,14 +39,15 @@ function diverged(o: Observed): Verdict | undefined {
   });
 }
 
+/** The start of an etcdctl command in this Pod. */
 const etcdctl = (o: Observed, pod: string): string =>
   `kubectl -n ${clusterName(o).namespace} exec ${pod} -c ${containerName} -- etcdctl`;
 
-/** Time for a person who adds a learner by hand, and then starts its process. */
+/** How long an unstarted learner of another tool may stay: time for a person who adds it by hand, and then starts its process. */
 const strayMs = 30_000;
 const strayTime = `${String(strayMs / 1000)} s`;
 
-/** The learner has no data, and etcd allows no other learner beside it. */
+/** Removes a learner that another tool added, and that did not start in time. It has no data, and etcd allows no other learner beside it. */
 function removeStray(o: Observed): Verdict | undefined {
   const stray = o.foreign.find((m) => isStray(m) && seenFor(o, strayTimer(m), strayMs));
   if (stray === undefined) return undefined;
@@ -62,6 +63,7 @@ function removeStray(o: Observed): Verdict | undefined {
   );
 }
 
+/** Stalls on members that another tool added, except for unstarted learners. */
 function foreign(o: Observed): Verdict | undefined {
   const others = o.foreign.filter((m) => !isStray(m));
   const [first] = others;
@@ -74,12 +76,13 @@ function foreign(o: Observed): Verdict | undefined {
   });
 }
 
-/** A member without a name has never started. */
+/** Describes a member of the list for messages. One without a name has never started. */
 function inWords({ id, name, isLearner, peerURLs }: ListedMember): string {
   const url = peerURLs.join(' ');
   return `the ${isLearner ? 'learner' : 'voter'} ${name === '' ? `${id} (${url})` : `${name} (${id}, ${url})`}`;
 }
 
+/** Waits for an unstarted learner of another tool to start, until it is removed. */
 function waitForStray(o: Observed): Verdict | undefined {
   const stray = o.foreign.find(isStray);
   if (stray === undefined) return undefined;

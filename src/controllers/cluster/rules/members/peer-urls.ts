@@ -1,4 +1,4 @@
-// A member that has changed between http and https has another URL for its peers. etcd learns the URL only from the operator.
+// Updates the peer URL of a member that has changed between http and https. etcd learns the URL only from the operator.
 import { isVoter, leaderOf } from '../../assess/members.ts';
 import { isAtItsURL } from '../../assess/tls.ts';
 import { act, type Rule } from '../../gates/rule.ts';

@@ -1,4 +1,4 @@
-// Services, the PodDisruptionBudget and drains read the role label and the readiness gate of each Pod.
+// Keeps the role label and the readiness gate of each Pod up to date. Services, the PodDisruptionBudget and drains read them.
 import { metricsPort, peerPort } from '../../../../etcd/arguments.ts';
 import { quorum } from '../../../../etcd/quorum.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
@@ -29,7 +29,7 @@ function update(o: Observed): Verdict | undefined {
   return actIfAny('UpdatingPods', message, steps);
 }
 
-/** Without this wait, a cluster whose Services have no endpoints would look settled. */
+/** Reports members whose readiness gate stays closed for lack of connections. Otherwise a cluster whose Services have no endpoints would look settled. */
 function waitForConnections(o: Observed): Verdict | undefined {
   const apart = o.members.filter((m) => gateOf(o, m) === notConnected && m.pod?.deleting === false);
   const [first] = apart;
@@ -59,6 +59,7 @@ function setGate(o: Observed, m: Member): Step[] {
   return [{ kind: 'SetInQuorum', member: m.name, uid, inQuorum, reason, message, at: rfc3339(o.now) }];
 }
 
+/** The wanted state of a Pod's readiness gate. */
 interface Gate {
   readonly inQuorum: boolean;
   readonly reason: string;
@@ -69,9 +70,9 @@ const yes: Gate = { inQuorum: true, reason: 'Voter', message: 'The member is a v
 const no = (reason: string, message: string): Gate => ({ inQuorum: false, reason, message });
 
 /**
- * Clients can use a voter when no restart can start it on an empty disk: its ticket is voided. It must also be
- * connected to all healthy voters, because a drain then evicts the next member, and have the same data. In doubt the gate stays: during an
- * election, or when only the operator is cut off.
+ * The wanted readiness gate of a member. Clients can use a voter when no restart can start it on an empty disk: its ticket is voided. It must also be
+ * connected to all healthy voters, because a drain then evicts the next member, and have the same data. In doubt the gate stays: during an election, or
+ * when only the operator is cut off.
  */
 function gateOf(o: Observed, m: Member): Gate {
   if (m.pod?.container.state !== 'running') return no('NotRunning', 'The container does not run.');
@@ -81,6 +82,7 @@ function gateOf(o: Observed, m: Member): Gate {
   return cutOff(o, m) ?? (m.pod.inQuorum ? yes : no('Unknown', 'The member was never seen in a quorum.'));
 }
 
+/** A closed gate if the member is no voter, not latched or not compared, or if authentication keeps clients out. Undefined otherwise. */
 function whyUnproven(o: Observed, m: Member): Gate | undefined {
   if (!isVoter(m)) return no('NotVoter', 'The member is not a voter of the cluster.');
   if (!isLatched(m)) return no('NotRecorded', 'The operator has not recorded the member on its PVC yet.');
@@ -91,13 +93,14 @@ function whyUnproven(o: Observed, m: Member): Gate | undefined {
 }
 
 const noUsers = no('NoAuthentication', 'Clients are let in after authentication is on.');
+/** The closed gate of a member that still requires client certificates. */
 const forOperator = no('AsksForCertificate', 'The member asks clients for a certificate until it restarts.');
 const notCompared = no('NotCompared', 'The data of the member was not found equal to that of most voters.');
 const notConnected = no('NotConnected', 'The member is not connected to all other healthy voters yet.');
 
 /**
- * As the member itself reports it: its connections are new, go to the current addresses, and carry both directions. The
- * others possibly still report its old address.
+ * Which healthy voters the member is not connected to, by its own report: its connections are new, go to the current addresses, and carry both
+ * directions. The others possibly still report its old address.
  */
 function whyNotConnected(o: Observed, m: Member): string | undefined {
   const others = healthyVoters(o).filter((other) => other !== m);
@@ -106,6 +109,7 @@ function whyNotConnected(o: Observed, m: Member): string | undefined {
   return apart.length === 0 ? undefined : `is not connected to ${namesOf(apart)}`;
 }
 
+/** A closed gate if the member reports connections to less than a quorum. */
 function cutOff(o: Observed, m: Member): Gate | undefined {
   const { activePeers, memberID } = answerOf(m) ?? {};
   if (activePeers === undefined) return undefined;

@@ -32,8 +32,8 @@ const grow = (o: Observed, missing: number): Verdict | undefined =>
   waitForDowngrade(o) ?? create(o, missing) ?? addLearner(o);
 
 /**
- * Members become spare when the size is lowered, or when the member that they replace is healthy again. Those that are
- * not ready go first.
+ * Deletes new members that are unfit or spare. They become spare when the size is lowered, or when the member that they replace is healthy again. Those
+ * that are not ready go first.
  */
 function removeSpare(o: Observed, count: number): Verdict | undefined {
   const unwanted = [...newMembers(o)]
@@ -56,7 +56,7 @@ function deleteNew(which: string, members: readonly Member[]): Verdict | undefin
   return actIfAny('RemovingSpareMembers', message, spare.flatMap(unmakeMember));
 }
 
-/** During a downgrade etcd accepts no empty member. */
+/** Waits while a downgrade is enabled: etcd accepts no empty member then. */
 function waitForDowngrade(o: Observed): Verdict | undefined {
   const to = downgradeTo(o);
   if (to === undefined) return undefined;
@@ -66,6 +66,7 @@ function waitForDowngrade(o: Observed): Verdict | undefined {
   );
 }
 
+/** Creates the objects of the missing members, unless an established member lacks room for its Pod. */
 function create(o: Observed, missing: number): Verdict | undefined {
   if (missing <= 0 || joinsFirst(o)) return undefined;
   const waiting = withoutPlace(o);
@@ -88,15 +89,16 @@ function create(o: Observed, missing: number): Verdict | undefined {
   return actIfAny('CreatingMembers', `The operator creates ${listedShortly(names)} to ${purpose(o)}.`, steps);
 }
 
-/** Kubernetes refuses more new members, for example because of a quota. A member that is ready does not wait for them. */
+/** Whether a ready member joins first, because Kubernetes refuses more new members, for example because of a quota. */
 const joinsFirst = (o: Observed): boolean => o.refused?.plan === 'CreatingMembers' && addLearner(o)?.kind === 'act';
 
-/** Completes "to …". */
+/** Why members are added: to grow, or to replace others. Completes "to …". */
 function purpose(o: Observed): string {
   const leaving = o.members.filter((m) => isVoter(m) && !stayingVoters(o).includes(m));
   return leaving.length === 0 ? `grow the cluster to ${String(wantedSize(o))} members` : `replace ${namesOf(leaving)}`;
 }
 
+/** Adds a new member that is ready to etcd as a learner, one at a time. */
 function addLearner(o: Observed): Verdict | undefined {
   const coming = newMembers(o);
   // The rule `departures` says when a member with wrong data leaves.
@@ -116,7 +118,7 @@ function addLearner(o: Observed): Verdict | undefined {
   ]);
 }
 
-/** A new member is not ready within minutes only if something is wrong. It follows each change of the spec. */
+/** Waits for a new member to get ready, and stalls after minutes, because something is wrong then. New members follow each change of the spec. */
 function waitForReady(o: Observed, coming: readonly Member[]): Verdict {
   const message = `The operator cannot ${purpose(o)} yet, because ${whoIsNot('ready', o, coming)}.`;
   if (!coming.every((m) => isOverdue(o, m))) return wait('WaitingForMembers', message);

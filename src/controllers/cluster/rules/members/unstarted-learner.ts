@@ -39,7 +39,7 @@ export const unstartedLearner: Rule = {
   },
 };
 
-/** A learner that never started has no data and no vote, so its removal is safe. */
+/** Removes the learner if it cannot start or is not wanted. That is safe: it has no data and no vote. */
 function remove(o: Observed, m: Member): Verdict | undefined {
   const why = whyNeverStarts(o, m) ?? whyNotWanted(o, m);
   if (why === undefined || m.listed === undefined) return undefined;
@@ -52,15 +52,17 @@ function remove(o: Observed, m: Member): Verdict | undefined {
   ]);
 }
 
-/** This note allows the operator to delete the PVC. A PVC with the ID of another member possibly has data, so it gets no such note. */
+/** Notes NeverJoined on the PVC, which allows its deletion. A PVC with the ID of another member possibly has data, so it gets no such note. */
 function noteNeverJoined(m: Member): Step[] {
   if (m.claim?.deleting === true || m.latch.removed === 'NeverJoined' || hasOtherMemberID(m)) return [];
   return latchStep(m, { removed: 'NeverJoined' });
 }
 
+/** Whether the PVC is latched to another member ID than the learner's. */
 const hasOtherMemberID = ({ latch, listed }: Member): boolean =>
   latch.memberID !== undefined && latch.memberID !== listed?.id;
 
+/** Why the learner can never start: its storage is gone, or belongs to another member. */
 function whyNeverStarts(o: Observed, m: Member): string | undefined {
   const [home, what] = isInMemory(o, m) ? [m.pod, 'Pod'] : [m.claim, 'PVC'];
   if (home === undefined) return `its ${what} is deleted`;
@@ -70,13 +72,13 @@ function whyNeverStarts(o: Observed, m: Member): string | undefined {
   return m.claim !== undefined && m.pod === undefined ? whyVolumeLost(m, m.claim) : undefined;
 }
 
-/** Its node stays down, it makes no progress, or the cluster needs no further member. */
+/** Why the learner is given up: its node stays down, it makes no progress, or the cluster needs no further member. */
 function whyNotWanted(o: Observed, m: Member): string | undefined {
   const isStranded = isStuck(o, m) && seenFor(o, stuckTimer(m), usualMs);
   return (isStranded ? nodeTrouble(o, m) : undefined) ?? leavingOf(o, m)?.why;
 }
 
-/** The ticket has exactly the membership list of this moment: etcd exits when it starts with another list. */
+/** Writes the ticket that starts the learner. It has exactly the current membership list: etcd exits when it starts with another one. */
 function start(o: Observed, m: Member): Verdict | undefined {
   if (m.pod === undefined || m.pod.deleting) return undefined;
   const wanted = joinTicket({
@@ -91,7 +93,7 @@ function start(o: Observed, m: Member): Verdict | undefined {
   return actIfAny('StartingLearner', `The operator starts the new member ${m.name} as a learner.`, steps);
 }
 
-/** The ID of the member and its PVC, before the ticket lets etcd start. */
+/** Records the member ID and the PVC in the latch, before the ticket lets etcd start. */
 function latchIdentity(o: Observed, m: Member): Step[] {
   if (m.latch.memberID !== undefined || m.listed === undefined) return [];
   const clusterID = latchedClusterID(o);
@@ -100,6 +102,7 @@ function latchIdentity(o: Observed, m: Member): Step[] {
 
 const tokenOf = (o: Observed): string => o.cluster.status?.bootstrap?.token ?? '';
 
+/** Waits for the learner to join. Stalls if it crashes on the current spec. */
 function waitForJoin(o: Observed, m: Member): Verdict {
   const trouble = fullTroubleOf(o, m);
   if (crashesOnSpec(o, m))
@@ -117,7 +120,7 @@ function waitForJoin(o: Observed, m: Member): Verdict {
   return waitUntil((seenSince(o, stuckTimer(m)) ?? o.now) + after, held);
 }
 
-/** A learner joins in about a second. */
+/** After this time a learner counts as late. It usually joins in about a second. */
 const usualMs = 30_000;
 
 function adviceOnLate(o: Observed, m: Member): { next: string; action: string } {

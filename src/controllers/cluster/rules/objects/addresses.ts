@@ -26,6 +26,6 @@ export const addresses: Rule = {
   },
 };
 
-/** Not after the member has left, and not while the operator deletes a member that never joined. */
+/** Whether the member needs its Service: not after it has left, and not while the operator deletes a member that never joined. */
 const needsAddress = (o: Observed, m: Member): boolean =>
   m.listed !== undefined || (m.claim === undefined ? m.pod?.deleting === false && !isFormer(o, m) : mayHavePod(o, m));

@@ -35,8 +35,8 @@ const waitForNamespace = (o: Observed): Verdict =>
   );
 
 /**
- * Deleted with cascade=orphan: members and data stay. Kubernetes marks such a deletion with a finalizer of its own, and removes that
- * finalizer as soon as our objects have lost their owner. So each of the two is a sign.
+ * Whether the cluster is deleted with cascade=orphan, so that members and data stay. Kubernetes marks such a deletion with a finalizer of its own, and
+ * removes that as soon as our objects have lost their owner. So either of the two counts.
  */
 function isOrphaned(o: Observed): boolean {
   if (finalizersOf(o).includes('orphan')) return true;
@@ -46,7 +46,7 @@ function isOrphaned(o: Observed): boolean {
   return isOurs.some(hasNoOwner) || o.members.some((m) => m.pod?.orphaned === true);
 }
 
-/** While this act is refused, no other rule is asked: the operator must not create Pods again that Kubernetes has deleted. */
+/** Skips all other rules while this act is refused: the operator must not create Pods again that Kubernetes has deleted. */
 const holdingAll = (doing: Act): Act => ({ ...doing, lacks: 'everything' });
 
 function deleteClaims(o: Observed): Verdict | undefined {
@@ -64,6 +64,7 @@ function removeFinalizer(o: Observed): Verdict {
   return holdingAll(act('FinishingDeletion', message, [{ kind: 'SetFinalizer', present: false }]));
 }
 
+/** Says which PVCs stay, and which are being deleted. */
 function claimsInWords(o: Observed): string {
   const kept = keptClaims(o);
   const deleted = o.members.filter((m) => m.claim?.deleting === true).map(({ name }) => name);
@@ -76,7 +77,7 @@ function claimsInWords(o: Observed): string {
 const keptClaims = ({ members }: Observed): readonly string[] =>
   members.filter((m) => m.claim?.deleting === false).map(({ name }) => name);
 
-/** Our finalizer was never set, or has done its work. */
+/** Waits for Kubernetes to finish the deletion. Our finalizer was never set, or has done its work. */
 function waitForKubernetes(o: Observed): Verdict {
   const stuck = o.members.filter((m) => m.pod?.deleting === true && isOnDeadNode(o, m));
   const next = finalizersOf(o).map(whatFinalizerWaitsFor).join(' ');
@@ -99,7 +100,10 @@ function whatFinalizerWaitsFor(finalizer: string): string {
   return `The cluster stays until another tool removes the finalizer ${finalizer}.`;
 }
 
-/** Delete was set after the deletion had begun. Kubernetes accepts no new finalizer then, so the operator cannot follow. */
+/**
+ * The command to delete the PVCs by hand, if Delete was set after the deletion had begun. Kubernetes accepts no new finalizer then, so the operator
+ * cannot follow.
+ */
 function deleteKeptClaims(o: Observed): { action?: string } {
   const kept = keptClaims(o);
   if (!deletesPVCs(o) || isOrphaned(o) || kept.length === 0) return {};

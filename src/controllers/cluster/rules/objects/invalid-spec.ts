@@ -17,7 +17,10 @@ export const invalidSpec: Rule = {
   },
 };
 
-/** The first sentence of a problem names the field and the mistake. `action` has all problems, with their advice. */
+/**
+ * Joins as many problems as fit into one message, by their first sentence, which names the field and the mistake. `action` has all problems, with their
+ * advice.
+ */
 function inOneMessage(found: readonly string[]): string {
   const mistakes = found.map((problem) => problem.replace(/(?<=\.) [A-Z].*$/s, ''));
   const withFirst = (count: number): string => {

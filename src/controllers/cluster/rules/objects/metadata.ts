@@ -41,6 +41,7 @@ function labelPods(o: Observed) {
   );
 }
 
+/** The operator's own labels for an object that has lost one of them; otherwise none. */
 const lostLabels = (o: Observed, member: string, live: { unlabelled?: true } | undefined) =>
   live?.unlabelled === true ? memberLabels(clusterName(o), member) : {};
 
@@ -61,6 +62,7 @@ function labelOthers(o: Observed) {
   );
 }
 
+/** The members whose metadata follows the spec: those without a removal note. */
 const labelledMembers = (o: Observed): readonly Member[] =>
   o.members.filter(({ latch }) => latch.removed === undefined);
 
@@ -69,6 +71,7 @@ const budgetOf = ({ budget }: Observed): Live | undefined =>
 
 const namesIn = (steps: readonly Step[]): string => listedShortly(steps.map(targetOf));
 
+/** An object with its live metadata, and the metadata that it should have. */
 interface Labelled extends Pick<MetadataStep, 'on' | 'name'> {
   readonly live: Live | undefined;
   readonly fields: UserFields;
@@ -81,6 +84,7 @@ interface Live extends Notes {
   readonly deleting?: boolean;
 }
 
+/** The step that updates labels and annotations of an object, if they differ. */
 function setMetadata({ on, name, live, fields, own = {} }: Labelled): MetadataStep[] {
   if (live === undefined || live.deleting === true) return [];
   const { uid, labels = {}, annotations: notes = {} } = live;

@@ -35,9 +35,13 @@ function remove(o: Observed): Act | undefined {
   return yieldingIfRefused(o, act('RemovingNetworkPolicy', message, [{ kind: 'DeleteNetworkPolicy', name, uid }]));
 }
 
+/** How long after a refusal of the policy its acts keep yielding. */
 const refusalCountsMs = 60_000;
 
-/** An act that always yields would wait for as long as Kubernetes refuses anything else, and the members would stay unprotected. */
+/**
+ * Lets the act yield only after the policy was refused, and drops it then during a switch. An act that always yields would wait for as long as
+ * Kubernetes refuses anything else, and the members would stay unprotected.
+ */
 function yieldingIfRefused(o: Observed, doing: Act): Act | undefined {
   const isRefused = isPolicyRefused(o) || o.now - (o.networkPolicy?.refusedAt ?? -Infinity) < refusalCountsMs;
   if (!isRefused) return doing;
@@ -45,6 +49,7 @@ function yieldingIfRefused(o: Observed, doing: Act): Act | undefined {
   return isSwitching(o) ? undefined : { ...doing, yields: true };
 }
 
+/** Keeps a new cluster from starting while its NetworkPolicy cannot be created. */
 function holdNewCluster(o: Observed, cause: string, action: string): Held {
   if (o.networkPolicy?.foreign?.owner === `EtcdCluster/${clusterName(o).name}`)
     return waitForOldCluster(o, [`networkpolicy/${policyNameOf(o)}`], 'everything');

@@ -33,7 +33,7 @@ export const replaced: Rule = {
 const stopMembers = (o: Observed): string =>
   kubectl(o, `delete pod -l ${labels.cluster}=${clusterName(o).name} --grace-period=1`);
 
-/** The recorder ends with the EtcdCluster. */
+/** Says when and how to delete the replaced cluster. The recorder ends with the EtcdCluster, so it must first store who the successor is. */
 function afterwards(o: Observed): string {
   const isToStore = o.cluster.spec.backup?.history !== undefined && storedSuccessor(o) === undefined;
   const when = isToStore ? 'the condition BackedUp has the reason Replaced' : 'the switch is complete';

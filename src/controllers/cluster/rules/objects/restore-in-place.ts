@@ -59,10 +59,11 @@ export const restoreInPlace: Rule = {
   },
 };
 
-/** The old etcd cluster ends, and the new one has no ID yet. */
+/** Whether the old etcd cluster is being stopped, and the new one has no ID yet. */
 const isReplacing = (o: Observed): boolean =>
   (o.cluster.status?.recoveries ?? []).length > 0 && latchedClusterID(o) === undefined;
 
+/** Records a requested restore in the status. */
 function begin(o: Observed): Verdict | undefined {
   const restore = askedFor(o);
   if (restore === undefined || isHibernated(o) || o.cluster.spec.storage.medium === 'Memory') return undefined;
@@ -75,9 +76,13 @@ function begin(o: Observed): Verdict | undefined {
   return act('RestoringSnapshot', message, [{ kind: 'RecordRestore', restore: { ...by, ...authOf(o), bootstrap } }]);
 }
 
+/** `needsAuth` for the restore record, if the restored data must have authentication on. */
 const authOf = ({ cluster }: Observed) => (needsAuthInData(cluster) ? { needsAuth: true } : {});
 
-/** Without a version in the spec, the cluster keeps its own: the default of the operator changes from release to release. */
+/**
+ * The bootstrap settings of the restored member. Without a version in the spec, the cluster keeps its own: the default of the operator changes from
+ * release to release.
+ */
 function restoredMemberOf(o: Observed, restore?: Restore): Choice {
   const { spec, status } = o.cluster;
   const choice = firstMembersOf(o, restore);
@@ -85,16 +90,17 @@ function restoredMemberOf(o: Observed, restore?: Restore): Choice {
   return { ...choice, version: spec.version ?? noted.sort(olderFirst).at(-1) ?? status?.version ?? choice.version };
 }
 
-/** An EtcdOperation goes before the spec. */
+/** The restore that an EtcdOperation requests, or else the one that `spec.recovery.quorumLoss` makes due. */
 const askedFor = (o: Observed): Restore | undefined =>
   o.restoreAsked?.restore ?? (isSnapshotDue(o) ? lastSnapshot(o) : undefined);
 
-/** Still. The operator does not need to find the snapshot again. */
+/** Whether the recorded restore is still requested. The operator does not need to find the snapshot again for that. */
 const isAsked = (o: Observed, note: RestoreStatus): boolean =>
   o.restoreAsked === undefined
     ? note.operation === undefined && isSnapshotDue(o)
     : isOwnRestore(note, o.restoreAsked, o.successor?.claim?.createdAt);
 
+/** Cancels or advances the recorded restore. */
 function proceed(o: Observed, clusterID: string, restore: RestoreStatus): Verdict | undefined {
   const why = whyCancelled(o, restore);
   if (why !== undefined) return cancel(o, why);
@@ -102,6 +108,7 @@ function proceed(o: Observed, clusterID: string, restore: RestoreStatus): Verdic
   return (restore.bootstrap.reached === undefined ? fromStore : withLastWrites)(o, clusterID, restore);
 }
 
+/** Restores from the backup store to a new PVC, and then replaces the cluster's data with it. */
 function fromStore(o: Observed, clusterID: string, restore: RestoreStatus): Verdict | undefined {
   const purpose = inPlace(restore);
   const { successor } = o;
@@ -116,7 +123,10 @@ function fromStore(o: Observed, clusterID: string, restore: RestoreStatus): Verd
   );
 }
 
-/** The old members have possibly accepted writes since the restore read the history. */
+/**
+ * For a restore to the newest point in time: changes to the members' volumes, or begins again, if the old members have possibly accepted writes since
+ * the history was read.
+ */
 function whyNotNewest(o: Observed, restore: RestoreStatus, { latch }: Member): Verdict | undefined {
   const reached = reachedIn(latch);
   if (reached === undefined || !isOwnNewest(o, restore, reached)) return undefined;
@@ -133,12 +143,13 @@ function whyNotNewest(o: Observed, restore: RestoreStatus, { latch }: Member): V
 const stillWriting =
   'The history can be restored, but the members still accept writes. So the operator takes the newest moment from their volumes.';
 
-/** The old members end, and the new one gets the data of the one that has most: as after a loss of quorum. */
+/** Stops the old members, and gives the new one the data of the member with the longest log, as after a loss of quorum. */
 function withLastWrites(o: Observed, clusterID: string, { bootstrap }: RestoreStatus): Verdict {
   if (!possiblyAcceptsWrites(o)) return cancel(o, 'The members no longer accept writes, so the restore begins again.');
   return discard(o, stillWriting) ?? continueWithData(o, clusterID, noteFor(o.restoreAsked), bootstrap.restore);
 }
 
+/** Why the recorded restore is cancelled or must begin again; undefined if it goes on. */
 function whyCancelled(o: Observed, restore: RestoreStatus): string | undefined {
   if (!isAsked(o, restore))
     return 'No EtcdOperation asks for the restore any more. The operator deletes what it has prepared.';
@@ -146,7 +157,10 @@ function whyCancelled(o: Observed, restore: RestoreStatus): string | undefined {
   return isHibernated(o) || !isCorrected(o, restore) ? undefined : 'The spec has changed, so the restore begins again.';
 }
 
-/** The snapshot possibly needs another version or a larger volume. Both are fixed from the creation of the PVC on. */
+/**
+ * Whether the spec has changed in a way that restarts the restore. The snapshot possibly needs another version or a larger volume, and both are fixed
+ * from the creation of the PVC on.
+ */
 function isCorrected(o: Observed, { bootstrap, needsAuth }: RestoreStatus): boolean {
   // Delegations have come since then, and nobody has checked the data that is already restored.
   if (needsAuth !== true && needsAuthInData(o.cluster)) return true;
@@ -165,6 +179,7 @@ const inPlace = ({ bootstrap, operation }: RestoreStatus): Purpose => ({
   lacks: [],
 });
 
+/** Creates the PVC that gets the restored data. */
 function createClaim(o: Observed, { bootstrap }: RestoreStatus): Act | undefined {
   const [member = ''] = bootstrap.members;
   const step = makeSeparateClaim(o, { member, version: bootstrap.version });
@@ -173,16 +188,17 @@ function createClaim(o: Observed, { bootstrap }: RestoreStatus): Act | undefined
   );
 }
 
-/** No client has written to the new data, so the PVC is deleted with it. */
+/** Deletes the restore Pod and the new PVC. No client has written to its data. */
 function discard({ successor }: Observed, message: string): Verdict | undefined {
   const steps = successor === undefined ? [] : [...deleteRestorePod(successor), ...deleteClaim(successor)];
   return actIfAny('RestoringSnapshot', message, steps);
 }
 
+/** Deletes what was prepared, and then clears the restore from the status. */
 const cancel = (o: Observed, message: string): Verdict =>
   discard(o, message) ?? act('RestoringSnapshot', message, [{ kind: 'RecordRestore' }]);
 
-/** The status says this before anything ends. From then on, there is no way back. */
+/** Records in the status that the restored data replaces the old, before anything is stopped. From then on, it cannot be undone. */
 function replaceData(o: Observed, clusterID: string, restore: RestoreStatus, successor: Member): Verdict {
   const time = rfc3339(o.now);
   const bootstrap = { ...restore.bootstrap, ...restoredIn(successor.latch), startTime: time };
@@ -192,7 +208,7 @@ function replaceData(o: Observed, clusterID: string, restore: RestoreStatus, suc
   return act('ReplacingData', warning, [{ kind: 'ReplaceData', bootstrap, recovery }]);
 }
 
-/** The rule `restore` then starts the member. */
+/** Makes the restored PVC that of the first member. The rule `restore` then starts the member. */
 function takeOver(o: Observed): Verdict | undefined {
   const { name = '', claim } = o.successor ?? {};
   if (claim === undefined) return undefined;
@@ -204,7 +220,7 @@ function takeOver(o: Observed): Verdict | undefined {
 
 // Other data replaces that of the whole cluster. The old members end before the first new one starts, and their PVCs stay.
 
-/** Undefined when no old member is left. */
+/** Stops the old members, and compares the logs of survivors. Undefined when no old member is left. */
 function endOldMembers(o: Observed): Verdict | undefined {
   const record = o.cluster.status?.bootstrap;
   const old = o.members.filter(({ name }) => name !== record?.members[0]);
@@ -223,6 +239,7 @@ function endOldMembers(o: Observed): Verdict | undefined {
   );
 }
 
+/** Reason and texts while the old members are stopped. */
 interface Words {
   readonly reason: Reason;
   readonly message: string;
@@ -242,7 +259,7 @@ const wordsFor = (record: Bootstrap | undefined, old: readonly Member[]): Words 
         next: 'A new etcd cluster then starts with the data that is left. The old PVCs stay.',
       };
 
-/** Without its note, an old PVC could become part of a cluster again. */
+/** The steps that mark an old member's PVC as superseded, and delete its other objects. Without the note, the PVC could become part of a cluster again. */
 function endMember(m: Member): Step[] {
   if (isUnused(m)) return unmakeMember(m);
   const isNoted = m.claim === undefined || isSetAside(m.latch);
@@ -250,21 +267,22 @@ function endMember(m: Member): Step[] {
   return [...noted, ...deletePod(m), ...deleteTicket(m), ...deleteService(m)];
 }
 
-/** A replacement that was prepared, and that etcd never knew. No member ever ran on its PVC. */
+/** Whether this is a replacement that was prepared, and that etcd never knew. No member ever ran on its PVC. */
 const isUnused = (m: Member): boolean =>
   m.latch.version !== undefined && m.latch.restored === undefined && !wasKnown(m);
 
-/** A person gave this member up, so the operator does not wait for a node that does not answer, or that it is not allowed to read. */
+/** Whether a person gave this member up, and its node does not answer or cannot be read. The operator then does not wait for its Pod to end. */
 const isReleased = (o: Observed, m: Member): boolean =>
   (possiblyRuns(o, m) || (!m.answer.reachable && o.nodes[m.pod?.node ?? ''] === undefined)) &&
   o.cluster.status?.recoveries?.at(-1)?.givenUp?.includes(m.name) === true;
 
+/** The steps that detach the Pod and PVC of a given-up member from the cluster. */
 const releaseMember = ({ name, claim, pod }: Member): Step[] => [
   ...(pod === undefined ? [] : [{ kind: 'ReleasePod', member: name, uid: pod.uid } as const]),
   ...(claim === undefined ? [] : [{ kind: 'ReleaseClaim', member: name, uid: claim.uid } as const]),
 ];
 
-/** Of several members that are left, the one with the longest log has all that the others have. */
+/** Finds the last log entry of each survivor, if there are several: the one with the longest log has all that the others have. */
 function compareLogs(o: Observed, record: Bootstrap, old: readonly Member[]): Verdict | undefined {
   const { survivors = [] } = record;
   if (survivors.length < 2) return undefined;
@@ -272,6 +290,7 @@ function compareLogs(o: Observed, record: Bootstrap, old: readonly Member[]): Ve
   return verdicts.find((verdict) => verdict?.kind === 'act') ?? verdicts.find((verdict) => verdict !== undefined);
 }
 
+/** Runs a Pod that reads the member's last log entry, and records that on the PVC. */
 function readLog(o: Observed, record: Bootstrap, m: Member): Verdict | undefined {
   const { name, latch, restorePod } = m;
   const doing = `The operator reads how much data ${name} has.`;
@@ -286,7 +305,7 @@ function readLog(o: Observed, record: Bootstrap, m: Member): Verdict | undefined
   });
 }
 
-/** Any other data is better. */
+/** The last entry that is recorded for damaged data: any other data is better. */
 const noEntry = '0/0';
 
 const purposeOf = (record: Bootstrap): Purpose => ({
@@ -297,6 +316,7 @@ const purposeOf = (record: Bootstrap): Purpose => ({
   lacks: 'everything',
 });
 
+/** The Pod that reads the last log entry on a member's volume. Undefined while the operator does not know its own image. */
 export function readingPod(o: Observed, { token, version }: Bootstrap, m: Member): Pod | undefined {
   const program = o.restore?.program;
   const { cluster, settings } = o;

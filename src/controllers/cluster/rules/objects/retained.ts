@@ -1,4 +1,4 @@
-// What an old cluster with the same name left: PVCs, and Pods that still run. The operator takes over the members, ignores the PVCs, or asks
+// What an old cluster with the same name left: PVCs, and Pods that still run. The operator adopts the members, ignores the PVCs, or asks
 // the user. It never mixes old members with new members.
 import { annotations, labels } from '../../../../crd/labels.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
@@ -27,7 +27,7 @@ export const retained: Rule = {
   },
 };
 
-/** Some of the members have possibly started: a second start with new names would create a second cluster. */
+/** Stalls if members exist without a bootstrap record. Some have possibly started: a second start with new names would create a second cluster. */
 function statusLost(o: Observed): Verdict | undefined {
   const objects = o.members.flatMap(({ name, claim, pod }) =>
     claim !== undefined ? [`pvc/${name}`] : pod !== undefined ? [`pod/${name}`] : [],
@@ -43,7 +43,7 @@ function statusLost(o: Observed): Verdict | undefined {
   );
 }
 
-/** PVCs of an old cluster that never started, for example because its spec was wrong. No member ever ran on them. */
+/** Deletes the PVCs of an old cluster that never started, for example because its spec was wrong. No member ever ran on them. */
 function deleteUnused(o: Observed): Verdict | undefined {
   const unused = o.retained.filter((r) => isUnused(r) && !o.retained.some((pod) => pod !== r && pod.name === r.name));
   const names = namesOf(unused);
@@ -55,8 +55,8 @@ function deleteUnused(o: Observed): Verdict | undefined {
 }
 
 /**
- * The operator notes the version when it creates a PVC, and the UID of the PVC before a member can start there. A restore that was interrupted
- * leaves the note No: no member can use that data.
+ * Whether no member ever ran on this PVC. The operator notes the version when it creates a PVC, and the UID of the PVC before a member can start there.
+ * A restore that was interrupted leaves the note No: no member can use that data.
  */
 const isUnused = ({ kind, deleting, latch }: Retained): boolean =>
   kind === 'Claim' &&
@@ -65,6 +65,7 @@ const isUnused = ({ kind, deleting, latch }: Retained): boolean =>
   (latch.restored === undefined || latch.restored === 'No') &&
   [latch.claimUID, latch.clusterID, latch.memberID, latch.started, latch.removed].every((note) => note === undefined);
 
+/** Adopts Pods that still run. Otherwise follows `spec.bootstrap.retainedClaims`, or asks the user to set it. */
 function decideOnOldCluster(o: Observed): Verdict | undefined {
   const running = o.retained.filter(isLeftRunning);
   // Deleted with cascade=orphan and created again: the members never stopped, so the user need not ask for them.
@@ -78,33 +79,32 @@ function decideOnOldCluster(o: Observed): Verdict | undefined {
 
 const isLeftRunning = (r: Retained): boolean => r.kind === 'Pod' && r.orphaned && !r.deleting;
 
-/**
- * The PVC of a member that etcd knew and that was not removed. While the Pod of a member still runs, its removal was only planned.
- */
+/** Whether this is the PVC of a member that etcd knew and that was not removed. While the Pod of a member still runs, its removal was only planned. */
 const isOfMember = (o: Observed, r: Retained): boolean =>
   r.kind === 'Claim' &&
   r.latch.clusterID !== undefined &&
   !isCopy(r) &&
   (r.latch.removed === undefined || o.retained.some((pod) => isLeftRunning(pod) && pod.name === r.name));
 
-/** A copy, or restored from a backup. No member ever starts on such a PVC, so it would be a voter that is down for ever. */
+/** Whether the PVC is a clone, or restored from a backup. No member ever starts on such a PVC, so it would be a voter that is down for ever. */
 const isCopy = ({ uid, latch }: Retained): boolean => latch.claimUID !== undefined && latch.claimUID !== uid;
 
 const idsOn = (all: readonly Retained[]): readonly string[] => [
   ...new Set(all.flatMap((r) => r.latch.clusterID ?? [])),
 ];
 
-/** The cluster ID is noted on the PVC with the name of the Pod. With storage in memory it is noted on the Pod. */
+/** The etcd cluster IDs of these Pods. The ID is noted on the PVC with the name of the Pod, or with storage in memory on the Pod. */
 const clusterIDsOf = (o: Observed, pods: readonly Retained[]): readonly string[] =>
   idsOn(o.retained.filter((r) => pods.some(({ name }) => name === r.name)));
 
+/** Adopts the old cluster if there is exactly one cluster ID, and stalls otherwise. */
 function adoptOnly(o: Observed, ids: readonly string[]): Verdict | undefined {
   const [id, ...others] = ids;
   if (id === undefined) return nothingToAdopt(o);
   return others.length === 0 ? adopt(o, id) : severalClusters(o, ids);
 }
 
-/** Changes labels and owner only, so no member restarts. PVCs come first: they say which member a Pod is. */
+/** Adopts the PVCs and Pods of this etcd cluster. Changes labels and owner only, so no member restarts. PVCs come first: they say which member a Pod is. */
 function adopt(o: Observed, id: string): Verdict | undefined {
   const claims = o.retained.filter((r) => r.latch.clusterID === id && isOfMember(o, r) && !isLosingData(o, r));
   const names = new Set([...claims, ...o.members].map(({ name }) => name));
@@ -122,7 +122,7 @@ function adopt(o: Observed, id: string): Verdict | undefined {
   return actIfAny('Adopting', `The operator takes over members of the old cluster: ${adopted}.${rest}`, steps);
 }
 
-/** A Pod without an owner outlives the cluster. It would also look like a deletion with cascade=orphan. */
+/** Sets missing owner references of Pods. A Pod without an owner outlives the cluster, and would look like a deletion with cascade=orphan. */
 function restoreOwner(o: Observed): Verdict | undefined {
   const cluster = clusterName(o);
   const steps = o.members.flatMap(({ name, pod }): Step[] => {
@@ -134,14 +134,14 @@ function restoreOwner(o: Observed): Verdict | undefined {
   return actIfAny('Adopting', `The operator sets the missing owner reference of Pod ${names}.`, steps);
 }
 
-/** A PVC that is being deleted, and that no Pod protects. */
+/** Whether the PVC is being deleted, and no Pod protects it. */
 const isLosingData = (o: Observed, r: Retained): boolean =>
   r.deleting && ![...o.retained, ...o.members].some((other) => other !== r && other.name === r.name && hasPod(other));
 
 const hasPod = (other: Retained | Observed['members'][number]): boolean =>
   'kind' in other ? other.kind === 'Pod' : other.pod !== undefined;
 
-/** Two at most, because a message is short. */
+/** Lists objects that are not adopted, with their reasons. Two at most, because a message is short. */
 const shortReasons = (left: readonly Retained[]): string =>
   listedShortly(
     left.map((r) => `${objectOf(r)} (${whyNotAdopted(r)})`),
@@ -156,7 +156,7 @@ function whyNotAdopted(r: Retained): string {
   return r.latch.clusterID === undefined ? 'never started' : 'of another cluster';
 }
 
-/** The PVCs do not say which of the clusters was the last. */
+/** Stalls if the PVCs belong to several etcd clusters: they do not say which was the last. */
 function severalClusters(o: Observed, ids: readonly string[]): Verdict {
   const groups = ids.map((id) =>
     listedShortly(
@@ -189,6 +189,7 @@ function nothingToAdopt(o: Observed): Verdict {
   );
 }
 
+/** Stalls until the user sets `spec.bootstrap.retainedClaims`. */
 const askForChoice = (o: Observed): Verdict =>
   stalled(
     'RetainedPVCs',
@@ -202,5 +203,5 @@ const askForChoice = (o: Observed): Verdict =>
     },
   );
 
-/** As kubectl takes it. */
+/** The PVC or Pod as a kubectl argument. */
 const objectOf = ({ kind, name }: Retained): string => `${kind === 'Claim' ? 'pvc' : 'pod'}/${name}`;

@@ -70,8 +70,8 @@ function applyStep(service: Service, live: Service | undefined, without?: Remove
 }
 
 /**
- * Removes fields that the spec no longer has, where Kubernetes allows it. A class can be removed only together with its load balancer. An IP
- * family policy can only be replaced by another one.
+ * Updates the client Service. Removes fields that the spec no longer has, where Kubernetes allows it. A class can be removed only together with its load
+ * balancer. An IP family policy can only be replaced by another one.
  */
 function change(o: Observed, live: Service, wanted: Wanted): Step {
   const desired = desiredClientService(clusterName(o), wanted);
@@ -85,20 +85,23 @@ function change(o: Observed, live: Service, wanted: Wanted): Step {
 
 const isLoadBalancer = ({ spec }: Service): boolean => spec?.type === 'LoadBalancer';
 
-/** Kubernetes never changes the class of a load balancer. Where the spec has no class, another tool is allowed to set one. */
+/**
+ * Whether the load balancer has another class than wanted, which Kubernetes never changes in place. Where the spec has no class, another tool is allowed
+ * to set one.
+ */
 const isOtherClass = (live: Service, desired: Service): boolean =>
   isLoadBalancer(live) &&
   isLoadBalancer(desired) &&
   desired.spec?.loadBalancerClass !== undefined &&
   desired.spec.loadBalancerClass !== live.spec?.loadBalancerClass;
 
-/** The step between two classes. Admission asks the same of a user. */
+/** The Service as a ClusterIP: the intermediate step between two load balancer classes. Admission asks the same of a user. */
 function withoutLoadBalancer(wanted: Wanted): Wanted {
   const { loadBalancerClass: _, loadBalancerSourceRanges: __, externalTrafficPolicy: ___, ...rest } = wanted;
   return { ...rest, type: 'ClusterIP' };
 }
 
-/** An older Kubernetes silently drops trafficDistribution. The operator does not set the field again and again. */
+/** Omits trafficDistribution if the live Service lacks it. An older Kubernetes silently drops the field, and the operator would set it again and again. */
 function withoutUnknown(desired: Service, live: Service): Service {
   if (live.spec?.trafficDistribution !== undefined) return desired;
   const { trafficDistribution: _, ...spec } = desired.spec ?? {};

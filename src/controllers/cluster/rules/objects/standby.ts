@@ -1,4 +1,4 @@
-// A copy has no leader of its own, and that is as the spec asks for. This rule stands first, and holds back all rules that need one.
+// A standby has no leader of its own, by design. This rule comes first, and holds back all rules that need one.
 import { isCopy, namesOfCopy } from '../../assess/standby/standby.ts';
 import { wait, type Rule } from '../../gates/rule.ts';
 

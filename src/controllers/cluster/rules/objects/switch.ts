@@ -1,4 +1,4 @@
-// A switch, up to the moment when the members lead themselves: Following → Fencing → TakingOver → TakenOver, or Fencing → TakingBack → Following.
+// The cutover, until the members elect their own leader: Following → Fencing → TakingOver → TakenOver, or Fencing → TakingBack → Following.
 // The phase in the status decides, and is written before the feeder gets its order. The rule `takeover` does the rest.
 // Why in this order: docs/decisions/0035-the-switch.md
 import type { SwitchState } from '../../../../agent/protocol/feed-task.ts';
@@ -40,14 +40,16 @@ export const switching: Rule = {
   },
 };
 
-/** The source accepts no writes meanwhile. */
+/** The deadline of the phase Fencing, after which the switch is rolled back. The source accepts no writes meanwhile. */
 const longestFenceMs = 10_000;
 
+/** The steps that write the phase and the switch to the status. */
 const record = (phase: StandbyPhase, note: SwitchStatus): readonly [Step, Step] => [
   { kind: 'SetPhase', phase },
   { kind: 'RecordSwitch', note },
 ];
 
+/** Sets the finalizer and then fences the source, if a Switch is due and nothing prevents it. Otherwise removes the finalizer. */
 function begin(o: Observed): Verdict | undefined {
   const task = acceptedTasks(o, 'Switch').find((each) => isDue(o, each));
   const present = task !== undefined && obstaclesOf(o).length === 0;
@@ -66,14 +68,17 @@ function begin(o: Observed): Verdict | undefined {
 
 const stopsWrites = 'The operator stops the writes of the source, and the members get the last ones.';
 
-/** An operation that has had its switch, or has waited behind one, never begins another. */
+/** Whether this operation may begin a switch. One that has had its switch, or has waited behind one, never begins another. */
 function isDue(o: Observed, { spec, createdAt, acceptedAt = 0 }: Task): boolean {
   const last = o.cluster.status?.switch;
   const isNew = last === undefined || createdAt > milliseconds(last.askedTime);
   return isNew && spec.clusterID === latchedClusterID(o) && o.now - acceptedAt < switchBeginsWithinMs;
 }
 
-/** A policy that protects a Service or an old Pod must refuse now: after the takeover, its clients would have no cluster. */
+/**
+ * Sets or removes the finalizer. Dry runs come before it is set: a policy that protects a Service or a source Pod must refuse now, because after the
+ * takeover its clients would have no cluster.
+ */
 function setFinalizer(o: Observed, present: boolean): Verdict {
   const step: Step = { kind: 'SetFinalizer', present, finalizer: switchFinalizer };
   if (!present) return act('RemovingFinalizer', 'The operator removes the finalizer of the switch.', [step]);
@@ -82,6 +87,7 @@ function setFinalizer(o: Observed, present: boolean): Verdict {
   return act('SettingFinalizer', message, [first, ...rest]);
 }
 
+/** The phase Fencing: takes over once the data is equal, and rolls back on a failure, an obstacle or the deadline. */
 function fencing(o: Observed, note: SwitchStatus): Verdict {
   const state = feederOn(o, note);
   const cause = whyFailed(o, state) ?? whyUnwanted(o, note) ?? whyLate(o, note, state);
@@ -100,6 +106,7 @@ function fencing(o: Observed, note: SwitchStatus): Verdict {
 
 const deadlineOf = ({ startTime }: SwitchStatus): number => milliseconds(startTime) + longestFenceMs;
 
+/** Why the fence has failed: the feeder gave up, or somebody disarmed its alarm. */
 function whyFailed(o: Observed, state: SwitchState | undefined): string | undefined {
   if (state === undefined) return undefined;
   if (state.phase === 'Failed') return withFullStop(state.failure?.message ?? 'The feeder has given up');
@@ -109,12 +116,14 @@ function whyFailed(o: Observed, state: SwitchState | undefined): string | undefi
     : undefined;
 }
 
+/** Why the switch is aborted: its EtcdOperation was deleted, or an obstacle has appeared. */
 function whyUnwanted(o: Observed, note: SwitchStatus): string | undefined {
   const isAsked = acceptedTasks(o, 'Switch').some((task) => isOwnSwitch(note, task));
   const [obstacle] = [...interruptions(o), ...serviceObstacles(o), ...unpausedSource(o), ...unreadyMembers(o)];
   return isAsked ? obstacle?.message : `EtcdOperation ${note.operation} was deleted.`;
 }
 
+/** The cause of the rollback once the deadline has passed. */
 function whyLate(o: Observed, note: SwitchStatus, state: SwitchState | undefined): string | undefined {
   if (o.now < deadlineOf(note)) return undefined;
   const feeder = o.standby?.state;
@@ -125,6 +134,7 @@ function whyLate(o: Observed, note: SwitchStatus, state: SwitchState | undefined
 
 const endsFence = 'The switch has failed, and the source accepts no writes. The operator ends its fence.';
 
+/** The phase TakingBack: has the feeder lift the fence, and then returns to Following. */
 function takeBack(o: Observed, note: SwitchStatus): Verdict {
   const state = feederOn(o, note);
   if (state?.phase === 'TakenBack') {
@@ -138,6 +148,7 @@ function takeBack(o: Observed, note: SwitchStatus): Verdict {
 const takesOver = ({ revision }: SwitchStatus): string =>
   `The members have all data of the source, and take over at revision ${String(revision)}.`;
 
+/** The phase TakingOver: waits for the feeder's promotion of the members, opens their readiness gates, and records the takeover. */
 function takeOver(o: Observed, note: SwitchStatus): Verdict {
   const state = feederOn(o, note);
   if (state?.phase !== 'TakenOver')
@@ -154,7 +165,10 @@ function takeOver(o: Observed, note: SwitchStatus): Verdict {
   return actIfAny('TakingOver', takesOver(note), gates) ?? act('MovingClients', 'The members accept writes.', done);
 }
 
-/** All in one act, because clients wait. The Services come before the gates: kube-proxy applies a second change a second after the first. */
+/**
+ * The steps that promote the standby, move the clients and stop the source. All in one act, because clients wait. The Services come before the gates:
+ * kube-proxy applies a second change a second after the first.
+ */
 function promote(o: Observed, note: SwitchStatus): readonly Step[] {
   const order = orderSwitch(o, note, 'TakeOver');
   if (order.length === 0) return [];

@@ -1,5 +1,5 @@
-// After the members have taken over: the clients move, the old members end, and the Services stay with the members for as long as the spec
-// names them. A switch is complete only when the source is silent: it still serves old reads and renews leases.
+// After the members have taken over: the clients move, the source members stop, and the Services stay with the members for as long as the spec
+// names them. A switch is complete only when the source no longer answers: until then it still serves old reads and renews leases.
 import type { SwitchStatus } from '../../../../crd/schema/switch.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
 import { rfc3339 } from '../../../../values/time.ts';
@@ -27,6 +27,7 @@ export const takeover: Rule = {
 
 const namesIn = (steps: readonly Step[]): string => listedShortly(steps.map(targetOf));
 
+/** Points the Services of the source at the members. */
 function move(o: Observed): Act | undefined {
   const steps = moveServices(o);
   return actIfAny('MovingClients', `The operator leads these Services to the members: ${namesIn(steps)}.`, steps, {
@@ -44,7 +45,10 @@ function stop(o: Observed, note: SwitchStatus): Act | undefined {
   );
 }
 
-/** A new feeder would take the members for the source, because the Service leads to them. The order tells it better. */
+/**
+ * Completes the switch once the source has stopped. A new feeder first gets the order again: it would take the members for the source, because the
+ * Service leads to them.
+ */
 function finish(o: Observed, note: SwitchStatus): Act | undefined {
   if (feederOn(o, note) !== undefined) return isSourceSilent(o, note) ? complete(note, o.now) : undefined;
   const steps = orderSwitch(o, note, 'TakeOver');

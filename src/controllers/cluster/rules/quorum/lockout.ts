@@ -32,19 +32,23 @@ export const lockout: Rule = {
 
 const refused = `etcd refuses the password of the user ${operatorUser}.`;
 
+/** Records in the notes that the operator's password must be set again. */
 function noteRefusal(o: Observed): Verdict | undefined {
   const { operator } = notesOf(o);
   const isNews = operator === undefined ? wantsAuth(o) && !isNameTaken(o) : operator !== '';
   return isNews ? actIfAny('ChangingUsers', `${refused} The operator sets it again.`, noteOperator(o, '')) : undefined;
 }
 
-/** Best a follower whose node takes the new Pod. */
+/** The best member to restart: on a volume, and preferably a follower whose node takes the new Pod. */
 function firstToRestart(o: Observed, refusing: readonly Member[]): Member | undefined {
   const cost = (m: Member) => 2 * Number(isOnCordonedNode(o, m)) + Number(m === leaderOf(o));
   return refusing.filter((m) => !isInMemory(o, m)).sort((a, b) => cost(a) - cost(b))[0];
 }
 
-/** A member that refuses has a leader. So all voters work, and no other one restarts for this. */
+/**
+ * Restarts one member so that it accepts the operator's certificate. Only if all voters refuse the password: a member that refuses has a leader, so all
+ * work, and no other one restarts for this.
+ */
 function restartOne(o: Observed, voters: readonly Member[], refusing: readonly Member[]): Verdict | undefined {
   const m = firstToRestart(o, refusing);
   const isSpare = failuresTolerated(voters.length, voters.length) > 0;
@@ -61,6 +65,7 @@ function restartOne(o: Observed, voters: readonly Member[], refusing: readonly M
   );
 }
 
+/** Stalls, and tells the user how to let the operator in again. */
 function askPerson(o: Observed, refusing: readonly Member[]): Verdict | undefined {
   if (refusing.length === 0) return undefined;
   const m = firstToRestart(o, refusing);

@@ -1,5 +1,5 @@
 // Says why the operator cannot read the membership list: quorum is lost, members start, or the operator is cut off.
-// This rule changes nothing. The rules in birth/ create the missing Pods.
+// This rule changes nothing. The rules in startup/ create the missing Pods.
 import { etcdSnapshots, group } from '../../../../crd/kinds.ts';
 import { annotations } from '../../../../crd/labels.ts';
 import type { DataLeft } from '../../../../crd/helpers/recovery.ts';
@@ -26,6 +26,7 @@ import type { Observed } from '../../observed/observed.ts';
 
 const lacksQuorum = { lacks: ['quorum'] } as const;
 
+/** The presumed voters, and the size of their quorum. */
 interface Count {
   readonly voters: readonly Member[];
   /** How many voters make a quorum. */
@@ -52,10 +53,11 @@ export const quorum = {
   },
 } as const satisfies Rule;
 
-/** All members can be healthy then: only the operator has no access. */
+/** Whether only the operator has no access, because of the network, TLS or authentication. All members can be healthy then. */
 export const isOutOfReach = (o: Observed): boolean =>
   ['Unreachable', 'TLSFailed', 'AuthenticationOn'].includes(quorum.decide(o)?.reason ?? '');
 
+/** Says how many members must answer for the cluster to work again. */
 function whenBack({ voters, needed }: Count): string {
   const members = voters.length === 1 ? 'its only member answers' : `${ofAll(needed, voters)} answer`;
   return `The cluster works again as soon as ${members}.`;
@@ -63,7 +65,7 @@ function whenBack({ voters, needed }: Count): string {
 
 const ofAll = (count: number, { length }: readonly Member[]): string => `${String(count)} of ${String(length)} members`;
 
-/** So many members have lost their data that the others are no quorum, even if all of them run. */
+/** Stalls if so many members have lost their data that the others are no quorum, even if all of them run. */
 function dataLost(o: Observed, { voters, needed }: Count): Held | undefined {
   const lost = voters.filter((m) => whyDataGone(o, m) !== undefined);
   if (voters.length - lost.length >= needed) return undefined;
@@ -75,7 +77,7 @@ function dataLost(o: Observed, { voters, needed }: Count): Held | undefined {
   });
 }
 
-/** A volume can exist without its PVC, for example if its class keeps volumes. */
+/** Says which members have lost their data, and which only their PVC. A volume can exist without its PVC, for example if its class keeps volumes. */
 function whatIsLost(members: readonly Member[]): string {
   const onVolume = members.filter(({ volumeLeft }) => volumeLeft !== undefined);
   const others = members.filter((m) => !onVolume.includes(m));
@@ -108,6 +110,7 @@ function whatIsLeft(o: Observed, { survivors }: DataLeft): string {
   return `Data is left on ${listedShortly(all, 2)}. Later writes are lost if only other members had them.`;
 }
 
+/** Says that no member has data, and names the PVC from before the last recovery if that has the newest. */
 function whatIsBeside(o: Observed): string {
   const pvc = newestPVC(o);
   const since = o.cluster.status?.recoveries?.at(-1)?.time ?? '';
@@ -116,6 +119,7 @@ function whatIsBeside(o: Observed): string {
     : `No member has data. The old PVC ${pvc} has the data from before the recovery at ${since}.`;
 }
 
+/** Tells the user how to recover: from survivors, an old PVC or a snapshot. */
 function howToContinue(o: Observed, left: DataLeft): string {
   const [inMemory] = leftInMemory(o);
   if (inMemory !== undefined) {
@@ -129,7 +133,7 @@ function howToContinue(o: Observed, left: DataLeft): string {
   return withOldPVC(o, left) ?? `No data is left. ${withoutData(o, due)}`;
 }
 
-/** Undefined also if a snapshot has newer data. */
+/** The advice to recover from an old PVC. Undefined if there is none, or a snapshot has newer data. */
 function withOldPVC(o: Observed, left: DataLeft): string | undefined {
   const command = left.oldPVC && recoverCommand(o, left, { survivor: left.oldPVC });
   if (command === undefined) return undefined;
@@ -140,7 +144,7 @@ function withOldPVC(o: Observed, left: DataLeft): string | undefined {
 
 const snapshotsOf = (o: Observed): string => kubectl(o, `get ${etcdSnapshots.plural}.${group}`);
 
-/** A snapshot can exist until the operator has read all of them. So it does not ask to delete anything before. */
+/** The advice if no data is left. It asks to delete nothing until the operator has read all snapshots, because one can exist. */
 function withoutData(o: Observed, due: number | undefined): string {
   const { storage, recovery } = o.cluster.spec;
   const remove = kubectl(o, `delete ${thisCluster(o)}`);
@@ -157,7 +161,7 @@ function withoutData(o: Observed, due: number | undefined): string {
 const automatically = (due: number | undefined): string =>
   due === undefined ? '' : ` The operator does this by itself at ${rfc3339(due)}.`;
 
-/** The command is for the case that the members never come back. */
+/** Tells the user to bring unavailable members back, with a command for the case that they never return. */
 function whileAway(o: Observed, left: DataLeft): string {
   const command = recoverCommand(o, left, { givenUp: left.away });
   const first = `Bring ${listedShortly(left.away)} back.`;
@@ -166,7 +170,7 @@ function whileAway(o: Observed, left: DataLeft): string {
     : `${first} Only if that is impossible, continue without their data: run ${command}.`;
 }
 
-/** A single member, or several at once by the hand of a person. */
+/** Waits if a defragmentation blocks the cluster: that of the only member, or of several at once by the hand of a person. */
 function defragmenting({ voters }: Count): Held | undefined {
   const silent = voters.filter(isDefragmenting);
   if (silent.length === 0) return undefined;
@@ -177,7 +181,7 @@ function defragmenting({ voters }: Count): Held | undefined {
   });
 }
 
-/** The members run, but refuse the operator. */
+/** Stalls if the members run, but refuse the operator for lack of a user. */
 function authenticationOn(o: Observed, { voters, needed }: Count): Held | undefined {
   const asking = voters.filter(({ answer }) => answer.asksForUser === true);
   const [first] = asking;
@@ -192,7 +196,7 @@ function authenticationOn(o: Observed, { voters, needed }: Count): Held | undefi
   );
 }
 
-/** Healthy kubelets report that the members run, but no member answers the operator. */
+/** Stalls if healthy kubelets report that the members run, but no member answers the operator. */
 function unreachable(o: Observed, { voters, needed }: Count): Held | undefined {
   const silent = voters.filter((m) => isReportedRunning(o, m) && isSilent(m.answer) && !awaitsLeader(m));
   if (silent.length < needed || voters.some((m) => m.answer.reachable)) return undefined;
@@ -208,6 +212,7 @@ function unreachable(o: Observed, { voters, needed }: Count): Held | undefined {
   );
 }
 
+/** Whether the kubelet of a live node reports the member as running and ready. */
 const isReportedRunning = (o: Observed, m: Member): boolean =>
   m.pod?.container.state === 'running' && m.pod.containersReady && !m.pod.deleting && !isOnDeadNode(o, m);
 
@@ -226,7 +231,7 @@ function starting(o: Observed, count: Count): Held | undefined {
   });
 }
 
-/** Its Pod is about to be created or scheduled, or has not run for long enough to answer. */
+/** Whether the member's Pod is about to be created or scheduled, or has not run for long enough to answer. */
 function isStarting(o: Observed, m: Member): boolean {
   if (m.pod === undefined) return mayHavePod(o, m);
   if (isOnDeadNode(o, m)) return false;
@@ -237,7 +242,7 @@ function isStarting(o: Observed, m: Member): boolean {
   return container.state === 'running' && (!containersReady || isRefused);
 }
 
-/** An election takes about a second, and is no reason for an alarm. */
+/** Waits if a quorum runs without a leader. An election takes about a second, and is no reason for an alarm. */
 function electing(o: Observed, { voters, needed }: Count): Held | undefined {
   if (voters.filter((m) => m.answer.reachable || awaitsLeader(m)).length < needed) return undefined;
   if (isLeaderless(o)) return leaderless(o, voters);
@@ -248,7 +253,7 @@ function electing(o: Observed, { voters, needed }: Count): Held | undefined {
   });
 }
 
-/** Only a person can know whether other voters ever come back. */
+/** Stalls after a minute without a leader. Only a person can know whether other voters ever come back. */
 function leaderless(o: Observed, voters: readonly Member[]): Held {
   const command = recoverCommand(o, dataLeft(o));
   const without = command === undefined ? '' : ` If other members are lost for good, run ${command}.`;
@@ -267,8 +272,8 @@ const whatBlocksPeers = (o: Observed): string =>
   `what blocks port 2380 between the Pods: a NetworkPolicy (${kubectl(o, 'get networkpolicies')}), or DNS`;
 
 /**
- * The operator notes a removal before it removes the member. If the cluster was deleted in between, the member can
- * still be a voter. But the new cluster does not take its PVC over.
+ * The advice to adopt the PVC of a member that was about to be removed. The operator notes a removal before it removes the member. If the cluster was
+ * deleted in between, the member can still be a voter, but the new cluster does not adopt its PVC.
  */
 function howToTakeOver(o: Observed): string | undefined {
   const id = latchedClusterID(o);
@@ -281,8 +286,8 @@ function howToTakeOver(o: Observed): string | undefined {
 }
 
 /**
- * The operator has done all that is possible without quorum. Nodes can come back by themselves, but the user has to
- * find that out.
+ * Stalls because too many members are down. The operator has done all that is possible without quorum. Nodes can come back by themselves, but the user
+ * has to find that out.
  */
 function lost(o: Observed, count: Count): Held {
   const { voters } = count;
@@ -297,6 +302,7 @@ function lost(o: Observed, count: Count): Held {
   });
 }
 
+/** The advice to recover without the unavailable members, if that is possible. */
 function withoutMembersAway(o: Observed): string {
   const left = dataLeft(o);
   const command = left.away.length === 0 ? undefined : recoverCommand(o, left, { givenUp: left.away });

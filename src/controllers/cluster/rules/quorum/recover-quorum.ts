@@ -28,7 +28,10 @@ export const recoverQuorum: Rule = {
   },
 };
 
-/** Then a leader can be elected at any moment, or only the operator is cut off. A person knows better, also where the operator cannot read Nodes. */
+/**
+ * Whether a quorum of the voters runs: then a leader can be elected at any time, or only the operator is cut off. Unreachable members that a person gave
+ * up do not count, also where the operator cannot read Nodes.
+ */
 function isQuorumRunning(o: Observed, { givenUp = [] }: Decision): boolean {
   const voters = presumedVoters(o);
   const isGivenUp = ({ name, answer }: Member) => givenUp.includes(name) && !answer.reachable;

@@ -19,8 +19,8 @@ export const alarms: Rule = {
 };
 
 /**
- * The alarm stops all writes. It ends when no member serves other data: the alarm was false, or the wrong members have left. While members have
- * different data, the rule `integrity` says so.
+ * Disarms the alarm CORRUPT, which stops all writes, when no member serves other data: the alarm was false, or the wrong members have left. While
+ * members have different data, the rule `integrity` says so.
  */
 function corrupt(o: Observed): Verdict | undefined {
   if (!isRaised(o, 'CORRUPT') || !areAllEqual(o)) return undefined;
@@ -46,6 +46,7 @@ function corrupt(o: Observed): Verdict | undefined {
   return actIfAny(reason, message, steps);
 }
 
+/** The wait while the alarm CORRUPT is possibly the fence of a switch. */
 const possiblyFenced = wait(
   'ComparingData',
   'etcd refuses writes (alarm CORRUPT). The alarm stays, because it possibly belongs to a switch to another cluster.',
@@ -55,7 +56,7 @@ const possiblyFenced = wait(
   },
 );
 
-/** The member is down, and its note says that clients use it only after a comparison. */
+/** Whether the member is down, and its note says that clients use it only after a comparison. */
 const isOutOfUse = (o: Observed, m: Member): boolean =>
   m.latch.data === 'Differs' && (isStoppedByCheck(m) || isDown(o, m));
 

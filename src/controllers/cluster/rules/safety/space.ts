@@ -1,5 +1,5 @@
 // Brings back writes after a database has reached its quota. etcd counts the file, so each file must shrink: first etcd
-// deletes old values, then each member defragments its database. The alarm ends last, or the next write would raise it again.
+// compacts old revisions, then each member defragments its database. The alarm ends last, or the next write would raise it again.
 // This is a repair, so it waits for no maintenance window.
 // The operator never raises the quota by itself: the volume must hold two copies of the database.
 import { bytes } from '../../../../values/quantity.ts';
@@ -20,12 +20,13 @@ export const space: Rule = {
   decide: (o) => (isRaised(o, 'NOSPACE') ? withoutNeeds(makeRoom(o)) : undefined),
 };
 
-/** No other rule waits: a restart gives members a larger quota. Only the version stays until etcd accepts writes (`pathNow`). */
+/** Clears `lacks`, so that no other rule waits: a restart gives members a larger quota. Only the version stays until etcd accepts writes (`pathNow`). */
 const withoutNeeds = (verdict: Verdict | undefined): Verdict | undefined =>
   verdict === undefined || verdict.kind === 'act' ? verdict : { ...verdict, lacks: [] };
 
 const refuses = 'etcd refuses writes, because a database is full.';
 
+/** The next action against the alarm NOSPACE: compact, defragment, disarm, or ask for a larger quota. */
 function makeRoom(o: Observed): Verdict | undefined {
   const full = healthyVoters(o).filter((m) => !hasRoom(m));
   if (full.length === 0) return endAlarm(o);
@@ -38,7 +39,10 @@ function makeRoom(o: Observed): Verdict | undefined {
   return next && defragment(o, next, { reason: 'FreeingSpace', why: refuses, compactTo });
 }
 
-/** A member that is down comes back as it was. If its database is full, etcd raises the alarm again. */
+/**
+ * Disarms NOSPACE once the databases of all running voters are known. A member that is down comes back as it was: if its database is full, etcd raises
+ * the alarm again.
+ */
 function endAlarm(o: Observed): Verdict | undefined {
   const [via] = healthyVoters(o);
   const steps = raised(o, 'NOSPACE').map((alarm) => ({ kind: 'Disarm', member: via?.name ?? '', ...alarm }) as const);
@@ -59,7 +63,7 @@ function byHand(): Verdict {
   });
 }
 
-/** Without free space in the file, a defragmentation gives nothing back. Old values possibly fill it. */
+/** Compacts old revisions, which possibly fill the file. Without free space in the file, a defragmentation gives nothing back. */
 function compact(o: Observed, crowded: readonly Member[]): Verdict | undefined {
   const revision = revisionToCompact(o, crowded);
   if (revision === undefined || hasJustTried(o)) return undefined;
@@ -68,14 +72,14 @@ function compact(o: Observed, crowded: readonly Member[]): Verdict | undefined {
   return actIfAny('FreeingSpace', message, steps);
 }
 
-/** Undefined: nothing is left to delete but live keys, and the history that the cluster keeps. */
+/** The revision to compact to. Undefined: nothing is left to delete but live keys, and the revisions that the cluster retains. */
 function revisionToCompact(o: Observed, crowded: readonly Member[]): number | undefined {
   const revision = compactableTo(o);
   const done = Math.min(...crowded.map((m) => answerOf(m)?.compactRevision ?? Infinity));
   return revision === undefined || revision <= done ? undefined : revision;
 }
 
-/** Clients that delete keys make new revisions all the time. The operator looks what they free only now and then. */
+/** Whether to skip the compaction for now. Clients that delete keys make new revisions all the time, so the operator compacts only at intervals. */
 function hasJustTried({ cluster: { status }, now }: Observed): boolean {
   if (status?.step?.kind === 'Compact') return true;
   return status?.plan?.reason === 'NoSpace' && now - milliseconds(status.plan.sinceTime) < againMs;
@@ -83,6 +87,7 @@ function hasJustTried({ cluster: { status }, now }: Observed): boolean {
 
 const againMs = 30_000;
 
+/** Stalls with the size that the data needs, or waits if the spec has a larger quota already. */
 function askForRoom(o: Observed, crowded: readonly Member[]): Verdict {
   const needed = neededSpace(o);
   if (needed === undefined)

@@ -1,4 +1,4 @@
-// The birth of a copy: the feeder takes one snapshot of the source, restore Pods bring it to all PVCs, and all members start together.
+// The bootstrap of a standby: the feeder takes one snapshot of the source, restore Pods bring it to all PVCs, and all members start together.
 import type { FeederState } from '../../../../agent/protocol/feed-task.ts';
 import { withoutBootCheck, withoutDefragmentation } from '../../../../etcd/arguments.ts';
 import { listedShortly } from '../../../../values/sentence.ts';
@@ -51,6 +51,7 @@ export const copyBirth: Rule = {
   },
 };
 
+/** Gets a base snapshot from the feeder, restores it to all PVCs, and starts the members. */
 function bringBase(o: Observed, record: Bootstrap): Verdict | undefined {
   const base = baseOf(o) ?? offeredBase(o);
   if (base !== undefined) return createClaims(o, record, base) ?? restoreAll(o, record, base) ?? start(o, record);
@@ -59,18 +60,20 @@ function bringBase(o: Observed, record: Bootstrap): Verdict | undefined {
   return state && (whyNoBase(o) ?? waitForBase(state) ?? askForBase(o, state));
 }
 
-/** A base that other members have followed is used up. */
+/** The feeder's base snapshot, if new members can start from it. One that other members have followed is used up. */
 function offeredBase(o: Observed): CopyOf | undefined {
   const [base, { copy, halt } = {}] = [baseOfFeeder(o), o.standby?.state];
   if (base === undefined || (copy ?? halt ?? whyNoBase(o)) !== undefined) return undefined;
   return { base: base.id, ...asExtent(base.origin) };
 }
 
+/** Waits while the feeder takes the base snapshot. */
 function waitForBase({ base, halt }: FeederState): Verdict | undefined {
   if (base === undefined || 'id' in base || halt !== undefined) return undefined;
   return wait('Copying', `The feeder takes a snapshot of the source: ${String(Math.floor(base.progressPercent))} %.`);
 }
 
+/** Orders the feeder to take a base snapshot of the source. */
 function askForBase(o: Observed, { copy }: FeederState): Verdict | undefined {
   const kept = keptExtent(o);
   const terms = withoutUndefined({ instead: copy?.base ?? baseOfFeeder(o)?.id, origin: kept && asOrigin(kept) });
@@ -78,7 +81,7 @@ function askForBase(o: Observed, { copy }: FeederState): Verdict | undefined {
   return actIfAny('Copying', message, orderFeeder(o, { kind: 'Begin', ...terms }));
 }
 
-/** The PVC has its notes from its creation on. */
+/** Creates the missing PVCs, each with its standby notes from its creation on. */
 function createClaims(o: Observed, { members, version }: Bootstrap, base: CopyOf): Verdict | undefined {
   const missing = members.filter((name) => !o.members.some((m) => m.name === name && m.claim !== undefined));
   const notes = { standby: 'Follows', copyOf: JSON.stringify(base) } as const;
@@ -89,7 +92,7 @@ function createClaims(o: Observed, { members, version }: Bootstrap, base: CopyOf
   );
 }
 
-/** All at the same time. Whatever needs a person is said first. */
+/** Restores the base to all PVCs in parallel. Acts go first, and stalls are reported before waits. */
 function restoreAll(o: Observed, record: Bootstrap, base: CopyOf): Verdict | undefined {
   const verdicts = copyMembers(o).flatMap((m) => restoreOne(o, record, base, m) ?? []);
   const first = ['act', 'stalled', 'wait'].flatMap((kind) => verdicts.filter((each) => each.kind === kind))[0];
@@ -123,6 +126,7 @@ function restoreOne(o: Observed, record: Bootstrap, { base }: CopyOf, m: Member)
   });
 }
 
+/** Starts all members together once all are ready. */
 function start(o: Observed, record: Bootstrap): Verdict | undefined {
   const waiting = copyMembers(o).filter((m) => m.ticket === undefined && m.latch.started === undefined);
   const notReady = waiting.filter((m) => !isReadyToStart(m));
@@ -145,7 +149,10 @@ function start(o: Observed, record: Bootstrap): Verdict | undefined {
   return actIfAny('StartingMembers', `The operator starts the members of the copy: ${namesOf(waiting)}.`, steps);
 }
 
-/** Voided from the first. With the check at boot, members that start together wait 15 s for each other. The feeder compares them instead. */
+/**
+ * The first ticket of a standby member: voided from the start, and without the corruption check at boot, with which members that start together wait 15
+ * s for each other. The feeder compares them instead.
+ */
 function firstTicket(o: Observed, m: Member): Step {
   const options = withoutDefragmentation(withoutBootCheck(ticketOptions(o, m)));
   return writeTicket(m, voidedTicket({ cluster: clusterName(o), member: m.name, options }));

@@ -1,6 +1,6 @@
-// Which members a copy has. All of them come from one base, and none can join later. So after a loss, or for another size, version or volume,
-// the copy begins again with other members. The old PVCs stay until the new copy has at least their revision.
-// Why a copy begins again: docs/decisions/0038-copies-that-begin-again.md
+// Which members a standby has. All of them come from one base, and none can join later. So after a loss, or for another size, version or volume,
+// the standby is rebuilt with other members. The old PVCs stay until the new ones have at least their revision.
+// Why a standby is rebuilt: docs/decisions/0038-copies-that-begin-again.md
 import { annotations } from '../../../../crd/labels.ts';
 import { durationMs } from '../../../../values/duration.ts';
 import { same } from '../../../../values/same.ts';
@@ -51,9 +51,10 @@ export const copyMembersRule: Rule = {
   },
 };
 
+/** The need that is unmet while the standby cannot go on with its members. */
 const lacks = ['copy members'] as const;
 
-/** Only the note proves that no client has ever written to a volume. */
+/** Stalls if a PVC lacks the standby note. Only that note proves that no client has ever written to a volume. */
 function notOnlyCopy(o: Observed): Verdict | undefined {
   const others = o.members.filter(({ claim, latch }) => claim !== undefined && latch.standby !== 'Follows');
   const [first] = others.filter(({ latch }) => !isSetAside(latch));
@@ -68,10 +69,11 @@ function notOnlyCopy(o: Observed): Verdict | undefined {
   );
 }
 
+/** The members of earlier builds of the standby, except for those removed as corrupt. */
 const earlierMembers = (o: Observed): readonly Member[] =>
   o.members.filter(({ name, latch }) => !namesOfCopy(o).includes(name) && latch.removed !== 'Corrupt');
 
-/** The note comes first: the PVC then says how far its data goes, and gets no Pod again. */
+/** Stops the members of an earlier build. The note comes first: the PVC then says how far its data goes, and gets no Pod again. */
 function endEarlier(o: Observed): Verdict | undefined {
   const steps = (m: Member): Step[] => [
     ...(hasBase(m) ? setAside(o, m) : []),
@@ -90,9 +92,11 @@ function endEarlier(o: Observed): Verdict | undefined {
   );
 }
 
+/** The step that marks a PVC as superseded, and records how far its data goes. */
 const setAside = (o: Observed, m: Member): Step[] =>
   isSetAside(m.latch) ? [] : latchStep(m, { removed: 'Superseded', copyOf: JSON.stringify(extentOf(o, m) ?? {}) });
 
+/** Deletes the PVCs of earlier builds once the new members have at least their revision. */
 function deleteEarlier(o: Observed): Verdict | undefined {
   const base = haveAllBase(o) ? baseOf(o) : undefined;
   if (base === undefined) return undefined;
@@ -106,6 +110,7 @@ function deleteEarlier(o: Observed): Verdict | undefined {
   return actIfAny('DeletingPVCs', message, covered.flatMap(deleteClaim));
 }
 
+/** Rebuilds the standby with new members after a change of the spec, a lost member, or a gap that the feeder cannot fill. */
 function beginAgain(o: Observed, record: Bootstrap): Verdict | undefined {
   const why = whySpecDiffers(o, record) ?? whyLost(o) ?? whyNoData(o);
   if (why === undefined) return undefined;
@@ -113,7 +118,7 @@ function beginAgain(o: Observed, record: Bootstrap): Verdict | undefined {
   return held === undefined ? recordMembers(o, `The copy begins again. ${why}`) : { ...held, lacks };
 }
 
-/** Each beginning costs the source a snapshot. */
+/** The minimum time from a start to a rebuild after a halt of the feeder: each rebuild costs the source a snapshot. */
 const pauseMs = 30_000;
 
 function pauseAfter({ now, standby }: Observed, { startTime }: Bootstrap): Held | undefined {
@@ -124,12 +129,13 @@ function pauseAfter({ now, standby }: Observed, { startTime }: Bootstrap): Held 
   return wait('CopyInterrupted', `The copy does not follow. ${withFullStop(halt.message)}`, { next, until });
 }
 
-/** A version that the spec leaves open stays. */
+/** The bootstrap settings of the spec. If that names no version, the present one stays. */
 function wantedChoice(o: Observed): Choice {
   const wanted = firstMembersOf(o);
   return { ...wanted, version: o.cluster.spec.version ?? o.cluster.status?.bootstrap?.version ?? wanted.version };
 }
 
+/** Marks the present PVCs as superseded, and then records new member names in the status. */
 function recordMembers(o: Observed, why: string): Verdict {
   const wanted = wantedChoice(o);
   const members = [...freshNames(o, wanted.size)];
@@ -145,6 +151,7 @@ function recordMembers(o: Observed, why: string): Verdict {
   return actIfAny(reason, why, notes) ?? act(reason, why, [record], { next });
 }
 
+/** The cause for a rebuild if TLS modes, size, version or storage have changed in the spec. */
 export function whySpecDiffers(o: Observed, { version, size, storage }: Bootstrap): string | undefined {
   const tls = wantedTLS(o.cluster.spec);
   if (copyMembers(o).some(({ claim, latch }) => claim !== undefined && !same(notedTLS(latch), tls)))
@@ -153,6 +160,7 @@ export function whySpecDiffers(o: Observed, { version, size, storage }: Bootstra
   return isSame ? undefined : 'Size, version or storage have changed in the spec.';
 }
 
+/** The cause for a rebuild if any member is lost. */
 function whyLost(o: Observed): string | undefined {
   const hasStarted = o.cluster.status?.bootstrap?.startTime !== undefined;
   const missing = namesOfCopy(o).find((name) => !o.members.some((m) => m.name === name));
@@ -164,6 +172,7 @@ function whyLost(o: Observed): string | undefined {
   })[0];
 }
 
+/** Why this member cannot go on; undefined if it can. */
 function whyMemberLost(o: Observed, m: Member): string | undefined {
   if (isSetAside(m.latch)) return 'the operator has given up this copy';
   if (m.claim?.deleting === true) return 'its PVC is being deleted';
@@ -173,7 +182,10 @@ function whyMemberLost(o: Observed, m: Member): string | undefined {
   );
 }
 
-/** The feeder commits only what all members have, so one member stops the copy. */
+/**
+ * Whether the member has had no working node for `spec.recovery.replaceAfter`. The feeder commits only what all members have, so one member stops
+ * replication.
+ */
 function isAwayForLong(o: Observed, m: Member): boolean {
   const { replaceAfter } = o.cluster.spec.recovery;
   const { healthy, sinceTime } = o.cluster.status?.members?.find(({ name }) => name === m.name) ?? {};
@@ -181,12 +193,13 @@ function isAwayForLong(o: Observed, m: Member): boolean {
   return lacksNode(o, m) && o.now - milliseconds(sinceTime) >= durationMs(replaceAfter);
 }
 
+/** Whether the member or its restore Pod is on a dead node, or the started member is unschedulable. */
 const lacksNode = (o: Observed, m: Member): boolean =>
   isOnDeadNode(o, m) ||
   o.nodes[m.restorePod?.node ?? '']?.ready === false ||
   (m.latch.started !== undefined && m.pod?.unschedulableSince !== undefined);
 
-/** The feeder cannot give these members what they lack. */
+/** The cause for a rebuild if the feeder cannot give these members what they lack. */
 function whyNoData(o: Observed): string | undefined {
   const [base, state] = [baseOf(o)?.base, o.standby?.state];
   if (base === undefined || state === undefined) return undefined;

@@ -1,4 +1,4 @@
-// The feeder is the only one that connects to the source. It leads the members of the copy, and gives them each write of the source.
+// The feeder is the only one that connects to the source. It leads the members of the standby, and replicates each write of the source to them.
 import { keepFeeder } from '../../gates/standby/feeder.ts';
 import type { Rule } from '../../gates/rule.ts';
 

@@ -1,4 +1,4 @@
-// The life of a copy. Its members have all notes and the current spec before the takeover, so that afterwards only their readiness gate is missing.
+// A standby that follows its source. Its members have all notes and the current spec before the takeover, so that then only their readiness gate is missing.
 import { rfc3339 } from '../../../../values/time.ts';
 import { hasStarted } from '../../assess/identity.ts';
 import { namesOf } from '../../assess/members.ts';
@@ -36,7 +36,7 @@ export const following: Rule = {
   },
 };
 
-/** The operator never opens one. But a person can, and a copy answers reads with old data. */
+/** Closes open readiness gates. The operator never opens one here, but a person can, and a standby answers reads with stale data. */
 function closeGates(o: Observed): Verdict | undefined {
   const steps = copyMembers(o).flatMap(({ name: member, pod }): Step[] => {
     if (pod === undefined || pod.deleting || !pod.inQuorum) return [];
@@ -46,7 +46,7 @@ function closeGates(o: Observed): Verdict | undefined {
   return actIfAny('UpdatingPods', 'The operator takes members of the copy out of the Services for clients.', steps);
 }
 
-/** All at once, and in no maintenance window: no client uses them, and each member that is away stops the copy. */
+/** Restarts all outdated members at once, regardless of maintenance windows: no client uses them, and each member that is away stops replication. */
 function restart(o: Observed): Verdict | undefined {
   if (o.cluster.spec.rollout.paused || specProblems(o).length > 0) return undefined;
   const outdated = copyMembers(o).filter((m) => m.pod?.deleting === false && differs(o, m, m.latch.version));
@@ -54,7 +54,7 @@ function restart(o: Observed): Verdict | undefined {
   return actIfAny('RecreatingPods', message, outdated.flatMap(deletePod));
 }
 
-/** Not before the Pods have addresses: DNS would remember for half a minute that their names do not exist. */
+/** Orders the feeder to replicate to the members. Not before the Pods have addresses: DNS would remember for half a minute that their names do not exist. */
 function follow(o: Observed): Verdict | undefined {
   const copy = fedCopy(o);
   if (copy === undefined || copyState(o) !== undefined) return undefined;
@@ -66,7 +66,7 @@ function follow(o: Observed): Verdict | undefined {
   );
 }
 
-/** The feeder has compared the members before it names their revision. */
+/** Latches the members once all follow, and enables their check at boot. The feeder has compared the members before it names their revision. */
 function record(o: Observed): Verdict | undefined {
   const steps = (m: Member): Step[] => [...latchStarted(o, m), ...restoreBootCheck(o, m)];
   const members = followAll(o) ? copyMembers(o).filter((m) => steps(m).length > 0) : [];
@@ -74,6 +74,7 @@ function record(o: Observed): Verdict | undefined {
   return actIfAny('RecordingMembers', message, members.flatMap(steps));
 }
 
+/** The step that records cluster ID and member ID on the PVC, as the feeder reports them. */
 function latchStarted(o: Observed, m: Member): Step[] {
   const { clusterID, members = [] } = copyState(o) ?? {};
   const memberID = members.find(({ name }) => name === m.name)?.id;
@@ -81,16 +82,17 @@ function latchStarted(o: Observed, m: Member): Step[] {
   return latchStep(m, { clusterID, memberID, started: rfc3339(o.now) });
 }
 
-/** A copy that is less behind counts as current. */
+/** A standby with at most this replication lag counts as current. */
 const mostDelayMs = 10_000;
 
+/** Reports why the standby does not follow, or lags. Undefined if it is current. */
 function whyBehind(o: Observed): Verdict | undefined {
   // The rule `feeder` says why.
   if (o.standby?.state === undefined) return undefined;
   return otherSource(o) ?? waitForMembers(o) ?? feedTrouble(o) ?? makingRoom(o) ?? catchingUp(o);
 }
 
-/** The members get no writes while they defragment, which is no lack of CPU. */
+/** Reports a defragmentation as the cause of lag: the members get no writes meanwhile, which is no lack of CPU. */
 function makingRoom(o: Observed): Verdict | undefined {
   const obstacle = copySpace(o).find(({ reason }) => reason === 'Defragmenting');
   return obstacle && wait('Defragmenting', obstacle.message);

@@ -37,7 +37,10 @@ export const bootstrap: Rule = {
   },
 };
 
-/** From then on, a first member that lost its storage is never created again: it would start under its old ID, without its data. */
+/**
+ * Whether the etcd cluster has an ID. From then on, a first member that lost its storage is never created again: it would start under its old ID,
+ * without its data.
+ */
 const isCreated = (o: Observed): boolean => latchedClusterID(o) !== undefined;
 
 function makeMembers(o: Observed, record: Bootstrap, members: readonly (Member | string)[]): Verdict | undefined {
@@ -55,10 +58,14 @@ function makeMembers(o: Observed, record: Bootstrap, members: readonly (Member |
   );
 }
 
+/** Whether the member has its PVC, or with storage in memory its Pod. */
 const hasStorage = (o: Observed, m: Member): boolean =>
   isInMemory(o, m) ? m.pod !== undefined : m.claim !== undefined;
 
-/** The lost member had possibly started, and confirmed writes to the others. With an empty disk it would have forgotten them. */
+/**
+ * Stalls for good after a first member has lost its data. The lost member had possibly started, and confirmed writes to the others. With an empty disk
+ * it would have forgotten them.
+ */
 function interrupted(o: Observed, why: string): Verdict {
   const claims = o.members.filter((m) => m.claim !== undefined).map((m) => `pvc/${m.name}`);
   const objects = [thisCluster(o), ...claims];
@@ -68,7 +75,7 @@ function interrupted(o: Observed, why: string): Verdict {
   });
 }
 
-/** The operator writes the first ticket only when each member is ready to start, or has its ticket already. */
+/** Writes the tickets of all first members. The first one is written only when each member is ready to start, or has its ticket already. */
 function startTogether(o: Observed, record: Bootstrap): Verdict | undefined {
   const members = o.members.filter((m) => record.members.includes(m.name));
   const waiting = members.filter((m) => m.ticket === undefined);
@@ -91,7 +98,7 @@ const recordStart = (o: Observed, record: Bootstrap): Step[] => [
   { kind: 'RecordBootstrap', bootstrap: { ...record, startTime: rfc3339(o.now) } },
 ];
 
-/** An operator stopped between two tickets, and the others started. The late member never ran, so it joins with the list of the others. */
+/** Starts first members that were left out because an operator stopped between two tickets. They never ran, so they join with the list of the others. */
 function startLate(o: Observed, record: Bootstrap): Verdict | undefined {
   const late = o.members.filter((m) => record.members.includes(m.name) && isReadyToJoin(m));
   const steps = late.flatMap((m): Step[] => {
@@ -107,16 +114,18 @@ function startLate(o: Observed, record: Bootstrap): Verdict | undefined {
   return actIfAny('StartingMembers', `The operator starts ${namesOf(late)}. The other members already run.`, steps);
 }
 
+/** Whether a listed voter has never started, has no ticket, and is ready to start. */
 const isReadyToJoin = (m: Member): boolean =>
   isVoter(m) && m.ticket === undefined && !hasStarted(m) && isReadyToStart(m);
 
+/** The steps that write a first member's ticket and notify its kubelet. */
 function ticketFor(o: Observed, { members: names, token }: Bootstrap, m: Member): Step[] {
   const members = o.members.filter(({ name }) => names.includes(name));
   const ticket = newTicket({ cluster: clusterName(o), member: m.name, members, token, options: ticketOptions(o, m) });
   return [writeTicket(m, ticket), ...touch(o, m)];
 }
 
-/** The rule `first-members` then leaves them out. */
+/** Announces a start without unschedulable members. The rule `first-members` leaves them out. */
 const withoutOthers =
   'The cluster starts without members that find no node within 30 s, if at least 3 members are ready.';
 
@@ -130,6 +139,7 @@ function waitForReady(o: Observed, { members, size }: Bootstrap, notReady: reado
   return isLate ? stalled('NewMemberStuck', message, details) : wait('WaitingForMembers', message, details);
 }
 
+/** Waits for the first members to start. After a minute, stalls if it finds a cause. */
 function waitForStart(o: Observed, record: Bootstrap): Verdict {
   const members = o.members.filter((m) => record.members.includes(m.name) && !hasStarted(m));
   const trouble = isLongAgo(o, record)
@@ -141,7 +151,7 @@ function waitForStart(o: Observed, record: Bootstrap): Verdict {
   });
 }
 
-/** Without the membership on its disk, etcd never finds a leader. That etcd was killed at such a moment is rare, but a low memory limit does it. */
+/** Stalls if etcd was killed before it wrote the membership to disk: it then never finds a leader. That is rare, but a low memory limit does it. */
 function withoutData(o: Observed, members: readonly Member[]): Verdict | undefined {
   const areEmpty = members.every(({ answer }) => !answer.reachable && answer.hasEmptyLog === true);
   return areEmpty ? interrupted(o, `${namesOf(members)} ended before etcd had written its first data`) : undefined;
@@ -157,12 +167,12 @@ function failing(o: Observed, members: readonly Member[]): Verdict | undefined {
   });
 }
 
-/** A member that was corrected has a new Pod, whose container has not ended yet. */
+/** Whether the container has exited with an error. A member that was corrected has a new Pod, whose container has not ended yet. */
 const hasFailed = ({ pod }: Member): boolean => (pod?.container.end?.code ?? 0) !== 0;
 
 const isPending = ({ pod }: Member): boolean => pod?.container.state === 'pending';
 
-/** Clients can possibly reach them, and write. */
+/** Stalls if first members run, but do not answer the operator. Clients can possibly reach them, and write. */
 function silent(o: Observed, members: readonly Member[]): Verdict | undefined {
   const running = members.filter((m) => m.pod?.container.state === 'running' && !m.answer.reachable);
   if (running.length === 0) return undefined;
@@ -175,14 +185,14 @@ function silent(o: Observed, members: readonly Member[]): Verdict | undefined {
   });
 }
 
-/** Members find each other within seconds. Before that, etcd can end once or twice. */
+/** Whether the start was a minute ago or more. Members find each other within seconds. Before that, etcd can exit once or twice. */
 const isLongAgo = (o: Observed, { startTime }: Bootstrap): boolean =>
   startTime !== undefined && o.now - milliseconds(startTime) >= 60_000;
 
 const correct = (o: Observed): string =>
   `Fix what \`status.members\` says, or correct the spec: ${kubectl(o, `edit ${thisCluster(o)}`)}.`;
 
-/** A message has room for one cause only. The status says of each member what is wrong. */
+/** The names of the members, with their problem if all have the same: a message has room for one only. The status has that of each member. */
 function namesAndCause(members: readonly Member[]): string {
   const [cause = '', ...others] = new Set(members.map(troubleOf));
   const names = namesOf(members);

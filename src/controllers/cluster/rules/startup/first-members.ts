@@ -30,7 +30,10 @@ export const firstMembers: Rule = {
   },
 };
 
-/** The names are in the status before any object exists. If the operator stops in between, it continues with the same names. */
+/**
+ * Chooses and creates the first members. The names are in the status before any object exists. If the operator stops in between, it continues with the
+ * same names.
+ */
 function createAll(o: Observed): Verdict {
   const chosen = chooseMembers(o);
   if (chosen === undefined) return chooseOtherNames;
@@ -41,12 +44,14 @@ function createAll(o: Observed): Verdict {
   return record(chosen, '', steps);
 }
 
+/** A bootstrap record with new names and a new token. Undefined if too few of the names are free. */
 function chooseMembers(o: Observed): Bootstrap | undefined {
   const wanted = firstMembersOf(o, o.cluster.spec.bootstrap?.restore);
   const members = freshNames(o, wanted.size);
   return members.length < wanted.size ? undefined : { token: o.freshToken, ...wanted, members: [...members] };
 }
 
+/** Writes the bootstrap record to the status, followed by these steps. */
 const record = (chosen: Bootstrap, why: string, steps: readonly Step[] = []): Verdict =>
   act(
     'Bootstrapping',
@@ -54,7 +59,10 @@ const record = (chosen: Bootstrap, why: string, steps: readonly Step[] = []): Ve
     [{ kind: 'RecordBootstrap', bootstrap: chosen }, ...steps],
   );
 
-/** Other members get other names, and another token: none of them can meet an old member. They are created after the old ones are deleted. */
+/**
+ * Chooses other first members if the spec has changed. Other members get other names, and another token: none of them can meet an old member. They are
+ * created after the old ones are deleted.
+ */
 function chooseAgain(o: Observed, { version, size, storage, restore }: Bootstrap): Verdict | undefined {
   if (
     same(
@@ -67,7 +75,7 @@ function chooseAgain(o: Observed, { version, size, storage, restore }: Bootstrap
   return chosen === undefined ? chooseOtherNames : record(chosen, 'The spec has changed before any member started. ');
 }
 
-/** Kubernetes deletes a PVC only after its Pod. The rule `bootstrap` then creates both again. */
+/** Deletes the Pods of PVCs that are being deleted: Kubernetes deletes a PVC only after its Pod. The rule `bootstrap` then creates both again. */
 function releaseClaims(o: Observed): Verdict | undefined {
   const podsOf = (m: Member): Step[] => [...deletePod(m), ...deleteRestorePod(m)];
   const members = o.members.filter((m) => m.claim?.deleting === true && podsOf(m).length > 0);
@@ -98,7 +106,7 @@ function leaveOut(o: Observed, bootstrap: Bootstrap): Verdict | undefined {
   );
 }
 
-/** Members of an earlier spec, and members without a node. None of them has started. */
+/** Deletes members of an earlier spec, and members without a node. None of them has started. */
 function removeOthers(o: Observed, bootstrap: Bootstrap): Verdict | undefined {
   const others = o.members.filter((m) => !bootstrap.members.includes(m.name) && unmakeMember(m).length > 0);
   return actIfAny(
@@ -108,7 +116,7 @@ function removeOthers(o: Observed, bootstrap: Bootstrap): Verdict | undefined {
   );
 }
 
-/** A PVC that an old cluster left must not become part of the new cluster, only because the names are equal. */
+/** The wait if some of the new names are taken: a PVC that an old cluster left must not become part of the new one, only because the names are equal. */
 const chooseOtherNames = wait(
   'Bootstrapping',
   'The operator chooses other names for the first members, because objects with some of the names exist.',

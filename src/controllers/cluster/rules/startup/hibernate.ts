@@ -23,9 +23,10 @@ export const hibernate: Rule = {
 
 const lacksMembers = { lacks: ['running members'] } as const;
 
-/** Kubernetes keeps such a PVC, and its data, only as long as the Pod exists. */
+/** Whether the PVC is being deleted. Kubernetes keeps it, and its data, only as long as the Pod exists. */
 const hasDeletedClaim = (m: Member): boolean => m.claim?.deleting === true;
 
+/** Deletes all member Pods, except for those that keep a deleted PVC alive. */
 function deletePods(o: Observed): Verdict | undefined {
   const running = o.members.filter((m) => !hasDeletedClaim(m));
   const steps = running.flatMap(deletePod);
@@ -50,7 +51,7 @@ function reportDeletedClaims(o: Observed): Verdict | undefined {
   );
 }
 
-/** The PVCs of members that were removed earlier do not count: these members never start again. */
+/** Whether the member has a PVC to start from again. PVCs of removed members do not count: these never start again. */
 const keepsData = (o: Observed, m: Member): boolean => m.claim !== undefined && !isFormer(o, m);
 
 function reportLostData(o: Observed): Verdict | undefined {

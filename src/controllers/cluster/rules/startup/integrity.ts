@@ -27,7 +27,10 @@ export const integrity: Rule = {
   decide: (o) => noteFailedChecks(o) ?? acceptEqual(o) ?? noteDifferent(o) ?? noteSuspects(o) ?? reportDifferentData(o),
 };
 
-/** Before any rule deletes the Pod, which has the only proof. After the next compaction the member would start, and serve wrong data. */
+/**
+ * Records on the PVC that etcd's corruption check has failed, before any rule deletes the Pod, which has the only proof. After the next compaction the
+ * member would start, and serve wrong data.
+ */
 function noteFailedChecks(o: Observed): Verdict | undefined {
   const failed = o.members.filter(hasFailedCheck);
   const message = `etcd has found other data on ${namesOf(failed)} than on another member. The operator notes this on the PVC.`;
@@ -36,6 +39,7 @@ function noteFailedChecks(o: Observed): Verdict | undefined {
 
 const noteOther = (m: Member) => latchStep(m, { data: 'Differs' });
 
+/** Clears members that awaited a comparison and have the data of the majority, and enables their check at boot again. */
 function acceptEqual(o: Observed): Verdict | undefined {
   const equal = votersWithRightData(o).filter((m) => awaitsComparison(o, m));
   const steps = equal.flatMap((m) => [
@@ -45,13 +49,14 @@ function acceptEqual(o: Observed): Verdict | undefined {
   return actIfAny('ComparingData', `Clients can use ${namesOf(equal)}: most voters have the same data.`, steps);
 }
 
+/** Records on the PVC that a member has other data than most voters. */
 function noteDifferent(o: Observed): Verdict | undefined {
   const wrong = outvoted(o).filter((m) => m.latch.data !== 'Differs');
   const message = `Clients cannot use ${namesOf(wrong)}: most voters have other data. The operator notes this on the PVC.`;
   return actIfAny('ComparingData', message, wrong.flatMap(noteOther));
 }
 
-/** The alarm says that data differs, and all members that answer have the same. So a member that is down possibly has other data. */
+/** Marks members that are down as suspect: the alarm says that data differs, and all members that answer have the same. */
 function noteSuspects(o: Observed): Verdict | undefined {
   if (!isRaised(o, 'CORRUPT') || !areAllEqual(o)) return undefined;
   const down = voters(o).filter((m) => isDown(o, m) && m.latch.data !== 'Differs');
@@ -66,9 +71,10 @@ function reportDifferentData(o: Observed): Verdict | undefined {
   return isOpen(o) ? compare(o) : undefined;
 }
 
-/** The members have not given equal answers yet. An EtcdOperation that asks for a comparison holds nothing. */
+/** Whether data is in doubt, and the members have not given equal answers yet. An EtcdOperation that asks for a comparison holds nothing back. */
 const isOpen = (o: Observed): boolean => doubts(o).length > 0 && healthyVoters(o).length > 0 && !areAllEqual(o);
 
+/** The first sentence of a message while the alarm CORRUPT is raised. */
 const alarmed = (o: Observed): string => (isRaised(o, 'CORRUPT') ? 'etcd refuses writes (alarm CORRUPT). ' : '');
 
 function compare(o: Observed): Held {
@@ -80,6 +86,7 @@ function compare(o: Observed): Held {
   });
 }
 
+/** The names of the members, grouped by equal data. */
 const groupsInWords = (o: Observed): string =>
   groupsByData(o)
     .map((group) => group.map(({ name }) => name).join(', '))
@@ -88,6 +95,7 @@ const groupsInWords = (o: Observed): string =>
 const nothingChanges =
   'Until you have fixed this, the operator adds, replaces and removes no member, and deletes no PVC.';
 
+/** Reports members with other data than the majority. Stalls unless they are being replaced. */
 function reportOutvoted(o: Observed, wrong: readonly Member[]): Held {
   const right = votersWithRightData(o).length;
   const message = `${alarmed(o)}Clients can use only ${String(right)} of ${String(voterCount(o))} members: ${namesOf(wrong)} ${wrong.length === 1 ? 'has' : 'have'} other data than most voters.`;
@@ -103,7 +111,7 @@ function reportOutvoted(o: Observed, wrong: readonly Member[]): Held {
   });
 }
 
-/** The members that a person has named still leave. */
+/** Reports that no majority has the same data. Stalls unless a person has named members to replace, which still leave. */
 function reportUndecided(o: Observed): Held {
   const named = corruptVoters(o);
   const isServed = !healthyVoters(o).some((m) => awaitsComparison(o, m));

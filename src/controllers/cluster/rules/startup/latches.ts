@@ -33,7 +33,7 @@ function foreignCluster(o: Observed): Verdict | undefined {
   );
 }
 
-/** First the latch, with the ID that the other members confirm. Then the ticket, which could still start etcd on an empty disk. */
+/** Latches started members with the ID that the others confirm, and then voids their tickets, which could still start etcd on an empty disk. */
 function latchAndVoid(o: Observed): Verdict | undefined {
   const latching = o.members.filter((m) => !hasStarted(m) && latchStarted(o, m).length > 0);
   const voiding = o.members.filter((m) => (hasStarted(m) || latching.includes(m)) && needsVoiding(o, m));
@@ -44,13 +44,13 @@ function latchAndVoid(o: Observed): Verdict | undefined {
 }
 
 /**
- * A missing ticket is written again, except for a removed member: the operator deleted that ticket. The ticket of an adopted member still
- * belongs to the old cluster, so it is written again as well.
+ * Whether the member needs a voided ticket. A missing ticket is written again, except for a removed member: the operator deleted that ticket. The ticket
+ * of an adopted member still belongs to the old cluster, so it is written again as well.
  */
 const needsVoiding = (o: Observed, m: Member): boolean =>
   m.ticket === undefined ? !isFormer(o, m) : !m.ticket.voided || m.ticket.orphaned === true;
 
-/** By the answer of the member and the membership list. Where only the operator cannot reach the member, the list is enough. */
+/** Cluster ID and member ID, if the member's answer and the membership list agree. Where only the operator cannot reach the member, the list is enough. */
 function identityOf(o: Observed, m: Member): Pick<Latch, 'clusterID' | 'memberID'> | undefined {
   const expected = latchedClusterID(o);
   if (m.listed === undefined) return undefined;
@@ -62,15 +62,16 @@ function identityOf(o: Observed, m: Member): Pick<Latch, 'clusterID' | 'memberID
   return memberID === m.answer.memberID && (expected ?? clusterID) === clusterID ? { clusterID, memberID } : undefined;
 }
 
-/** The operator notes the PVC before the member can start. So a PVC without this note is not the one that the member ran on. */
+/** Whether the member ran on its present PVC. The operator notes the PVC before the member can start, so one without this note is another. */
 const ranOnClaim = ({ claim, latch }: Member): boolean => claim === undefined || latch.claimUID === claim.uid;
 
+/** The step that records the member's identity and start time, once the identity is confirmed. */
 function latchStarted(o: Observed, m: Member): Step[] {
   const identity = identityOf(o, m);
   return identity === undefined ? [] : latchStep(m, { ...identity, started: rfc3339(o.now) });
 }
 
-/** The Pod waits for its ticket, and the ticket exists: the kubelet has not looked yet. */
+/** Touches Pods that still wait for a ticket that exists, so that their kubelets read it. */
 export function askKubelets(o: Observed): Verdict | undefined {
   const due = o.members.filter((m) => awaitsTicket(m) && m.ticket !== undefined && isTouchDue(o, m));
   const steps = due.flatMap((m) => touch(o, m));
@@ -81,7 +82,7 @@ export function askKubelets(o: Observed): Verdict | undefined {
   );
 }
 
-/** A kubelet needs less than a second. One that does not react is slow or in trouble, so the operator asks it less and less often. */
+/** Whether to touch the Pod again. A kubelet needs less than a second. One that does not react is slow or failing, so the interval grows. */
 function isTouchDue(o: Observed, m: Member): boolean {
   const { touched = 0 } = m.pod ?? {};
   const { madeAt = touched } = m.ticket ?? {};
@@ -93,8 +94,8 @@ function isTouchDue(o: Observed, m: Member): boolean {
 }
 
 /**
- * A kubelet that took long to prepare a first member also takes long to start it, for example while hundreds of clusters are created.
- * A repair never waits for that: its Pod can be older than its ticket for other causes.
+ * How long the Pod of a first member took to be prepared, at most 10 s. A kubelet that took long to prepare a first member also takes long to start it,
+ * for example while hundreds of clusters are created. A repair never waits for that: its Pod can be older than its ticket for other causes.
  */
 function preparationMs(o: Observed, { pod, ticket }: Member): number {
   if (latchedClusterID(o) !== undefined || pod?.createdAt === undefined || ticket?.madeAt === undefined) return 0;

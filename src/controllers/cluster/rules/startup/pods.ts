@@ -33,7 +33,7 @@ export const pods: Rule = {
 };
 
 /**
- * A Pod that has ended for good, for example by an eviction, never restarts and keeps its name. Where its PVC is being deleted, the Pod
+ * Deletes a Pod that has ended for good, for example by an eviction: it never restarts, and keeps its name. Where its PVC is being deleted, the Pod
  * stays: the data would be lost with it.
  */
 function deleteEnded(o: Observed) {
@@ -49,8 +49,8 @@ function deleteEnded(o: Observed) {
 }
 
 /**
- * A new member can have taken the room of a known member, on a node or in a quota. Without the known member, the new one
- * can never join. It keeps its PVC, and gets another Pod when every known member has its place.
+ * Deletes the Pods of new members while an established member lacks room, on a node or in a quota. A new member can have taken that room, and can never
+ * join without the other. It keeps its PVC, and gets another Pod when every established member is scheduled.
  */
 function makeRoom(o: Observed) {
   const waiting = withoutPlace(o);
@@ -65,9 +65,9 @@ function makeRoom(o: Observed) {
 }
 
 /**
- * If no member runs the spec of a failing Pod, a later change of the spec can help: a fixed image, a smaller request, a removed flag.
- * Replacing such Pods costs nothing, because none of them works, and it needs no quorum. If another member runs the same spec, the spec
- * is not the cause, and the Pod keeps it: a failing Pod of the new spec would look like a fault of the new spec.
+ * Gives failing Pods the current spec. If no member runs the spec of a failing Pod, a later change of the spec can help: a fixed image, a smaller
+ * request, a removed flag. Replacing such Pods costs nothing, because none of them works, and it needs no quorum. If another member runs the same spec,
+ * the spec is not the cause, and the Pod keeps it: a failing Pod of the new spec would look like a fault of the new spec.
  */
 function recreateFailing(o: Observed) {
   if (specProblems(o).length > 0) return undefined;
@@ -81,10 +81,11 @@ function recreateFailing(o: Observed) {
   );
 }
 
-/** Its spec can be the cause. */
+/** Whether no member runs with the spec of this Pod, so that the spec can be the cause of its failure. */
 const runsNowhere = (o: Observed, m: Member): boolean =>
   (mayHavePod(o, m) || isInMemory(o, m)) && !o.members.some((other) => runsTheSame(other, m));
 
+/** The steps that give a failing Pod the current spec and version, unless that would lose data in memory. */
 function withCurrentSpec(o: Observed, m: Member): Step[] {
   if (!followsSpec(o, m.name)) return [];
   const version = isNewMember(o, m) ? versionOfNew(o) : (versionBefore(o, m) ?? versionAllowedNow(o, m));
@@ -94,8 +95,8 @@ function withCurrentSpec(o: Observed, m: Member): Step[] {
 }
 
 /**
- * Without quorum: the member never answered with the version that is noted for it, and the spec names the earlier version again. If the member did
- * run, etcd refuses to start with the earlier version, and changes no data.
+ * The version to go back to without quorum: the member never answered with the version that is noted for it, and the spec names the earlier one again.
+ * If the member did run, etcd refuses to start with the earlier version, and changes no data.
  */
 function versionBefore(o: Observed, m: Member): string | undefined {
   const { spec, status } = o.cluster;
@@ -103,21 +104,24 @@ function versionBefore(o: Observed, m: Member): string | undefined {
   return isBack ? spec.version : undefined;
 }
 
-/** A new member lacks a node, a volume or an image. Others run with the same spec, but where they are. */
+/** Whether a new member lacks a node, a volume or an image. That others run with the same spec proves nothing: they run elsewhere. */
 const isUnready = (o: Observed, m: Member): boolean =>
   isNewMember(o, m) && !isReadyToStart(m) && (mayHavePod(o, m) || isInMemory(o, m));
 
 const runsTheSame = (other: Member, m: Member): boolean =>
   other.pod?.container.state === 'running' && hasSameSpec(other, m);
 
-/** A Pod that waits for a ticket which does not exist has never run. */
+/** Whether the Pod is pending, has exited, or waits for a ticket that does not exist, and so has never run. */
 const isFailing = ({ pod, ticket }: Member): boolean =>
   pod !== undefined &&
   !pod.deleting &&
   (['pending', 'exited'].includes(pod.container.state) ||
     (pod.container.state === 'awaitsTicket' && ticket === undefined));
 
-/** If all Pods are missing, they are sometimes created one after another. The first ones then start without the check at boot as well. */
+/**
+ * Creates the missing Pods of members. If all Pods are missing, they are sometimes created one after another. The first ones then start without the
+ * check at boot as well.
+ */
 function createMissing(o: Observed) {
   const missing = o.members.filter(
     (m) =>
@@ -145,7 +149,7 @@ function createMissing(o: Observed) {
   return missing.length > 0 && missing.every((m) => isNew(o, m)) ? yielding(doing) : doing;
 }
 
-/** The members of a copy are voters from the first. */
+/** The role label of a new Pod. The members of a standby are voters from the start. */
 const roleOf = (m: Member): Role =>
   m.listed?.isLearner === false || (m.listed === undefined && (hasStarted(m) || m.latch.standby !== undefined))
     ? 'voter'

@@ -45,6 +45,7 @@ export const restore: Rule = {
   },
 };
 
+/** Creates the PVC of the first member, restores the data to it, and starts the member. */
 function restoreFirstMember(o: Observed, record: Bootstrap): Verdict | undefined {
   const purpose = newCluster(o, record);
   const [name = ''] = record.members;
@@ -61,7 +62,10 @@ function restoreFirstMember(o: Observed, record: Bootstrap): Verdict | undefined
   );
 }
 
-/** After a loss of quorum, the names of the first members are final. But a PVC without a volume has no data, so a wrong class can be corrected. */
+/**
+ * Deletes the PVC if its EtcdSnapshot was recreated, or if it is still pending and the storage spec has changed. After a loss of quorum the member names
+ * are final, but a PVC without a volume has no data, so a wrong class can be corrected.
+ */
 function replaceClaim(o: Observed, m: Member): Verdict | undefined {
   // Only until the start of the member is noted: after that, the operator no longer reads the EtcdSnapshot.
   if (isOfDeletedSnapshot(o, m))
@@ -78,7 +82,7 @@ function replaceClaim(o: Observed, m: Member): Verdict | undefined {
   );
 }
 
-/** The data needs more room, and the user has raised `storage.size`. No member runs yet, so the rule `storage` is not asked. */
+/** Expands the volume if the user has raised `storage.size` because the data needs more room. No member runs yet, so the rule `storage` is skipped. */
 function growVolume(o: Observed, record: Bootstrap, m: Member): Verdict | undefined {
   const { size } = o.cluster.spec.storage;
   if (m.claim === undefined || !canGrow(o, m)) return undefined;
@@ -89,7 +93,7 @@ function growVolume(o: Observed, record: Bootstrap, m: Member): Verdict | undefi
   );
 }
 
-/** For a restore that always fails. Of the other members that are left, the one with the longest log is next. */
+/** The advice for a recovery that always fails. Of the other survivors, the one with the longest log is next. */
 function otherSource(o: Observed, record: Bootstrap): string {
   const chosen = survivorOf(o, record) ?? '';
   const note = `annotate pvc ${chosen} --overwrite ${annotations.lastEntry}=0/0`;
@@ -129,7 +133,7 @@ function createClaim(
   );
 }
 
-/** With another volume, the member would have to be restored again under its old identity. */
+/** Stalls if the first member lost its volume after its start. With another one, it would have to be restored again under its old identity. */
 const interrupted = (o: Observed, name: string): Held =>
   stalled(
     'BootstrapInterrupted',
@@ -140,7 +144,7 @@ const interrupted = (o: Observed, name: string): Held =>
     },
   );
 
-/** The member has its data, so it gets a ticket that is voided from the first. Without the data, etcd would refuse to start. */
+/** Starts the member with a ticket that is voided from the start, because it has its data. Without the data, etcd would refuse to start. */
 function start(o: Observed, record: Bootstrap, first: Member): Verdict | undefined {
   if (first.ticket !== undefined) {
     return wait('WaitingForStart', `The first member is starting: ${first.name} (${troubleOf(first)}).`, {

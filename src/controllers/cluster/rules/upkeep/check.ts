@@ -16,6 +16,7 @@ export const check: Rule = {
   },
 };
 
+/** Records the first open CheckPerformance in the status, which lets it run. */
 function begin(o: Observed): Verdict | undefined {
   const [first] = openChecks(o);
   if (first?.check === undefined) return undefined;
@@ -23,6 +24,7 @@ function begin(o: Observed): Verdict | undefined {
   return act('StartingCheck', `The test ${note.operation} begins.`, [{ kind: 'RecordCheck', note }]);
 }
 
+/** Deletes the keys of a finished test once its agent has ended, and then clears it from the status. */
 function clean(o: Observed, operation: string): Verdict | undefined {
   const [left, leader] = [o.leftByCheck, leaderOf(o)];
   const message = `The operator deletes the keys of the test ${operation}.`;

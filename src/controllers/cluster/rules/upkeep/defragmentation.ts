@@ -20,6 +20,7 @@ export const defragmentation: Rule = {
   decide: (o) => asked(o) ?? due(o) ?? almostFull(o),
 };
 
+/** Defragments the next member that a Defragment operation asks for. */
 function asked(o: Observed): Verdict | undefined {
   for (const task of tasksOfEarlierSeconds(o, 'Defragment')) {
     const next = leaderLast(o, leftOf(o, task));
@@ -28,7 +29,7 @@ function asked(o: Observed): Verdict | undefined {
   return undefined;
 }
 
-/** Without a name in the operation: all voters. */
+/** The voters that the operation covers, and that were not defragmented since its creation. Without a name in it, it covers all. */
 const leftOf = (o: Observed, { createdAt, spec: { member } }: Task): readonly Member[] =>
   o.members.filter(
     (m) =>
@@ -37,6 +38,7 @@ const leftOf = (o: Observed, { createdAt, spec: { member } }: Task): readonly Me
       !isMadeSince(milliseconds(m.latch.defragmented ?? ''), createdAt),
   );
 
+/** The first of these members, the leader only if there is no other. */
 const leaderLast = (o: Observed, members: readonly Member[]): Member | undefined =>
   members.find((m) => m !== leaderOf(o)) ?? members[0];
 
@@ -47,7 +49,10 @@ function defragmentFor(o: Observed, m: Member, { operation, spec }: Task): Verdi
   return closed ?? defragment(o, m, { reason: 'Defragmenting', why, compactTo });
 }
 
-/** An only member is silent for all clients. So half of an empty file is no reason there, but a stop of all writes is. */
+/**
+ * Defragments a member with much unused space, unless a restart will. An only member blocks all clients meanwhile, so there only a nearly full database
+ * is a reason.
+ */
 function due(o: Observed): Verdict | undefined {
   if (healthyVoters(o).length < voterCount(o)) return undefined;
   const members = o.members.filter(
@@ -58,6 +63,7 @@ function due(o: Observed): Verdict | undefined {
   return next && defragment(o, next, { reason: 'Defragmenting', why });
 }
 
+/** Reports that the data nearly fills the quota, with the size that it needs. */
 function almostFull(o: Observed): Verdict | undefined {
   const needed = isRaised(o, 'NOSPACE') ? undefined : neededSpace(o);
   if (needed === undefined) return undefined;

@@ -1,4 +1,4 @@
-// Ends the Pod of the leader for a CheckPerformance. The usual rules repair. A fault that is not safe in its time is left out, and the verdict
+// Fault injection: ends the Pod of the leader for a CheckPerformance. The usual rules repair. A fault that is not safe in its time is left out, and the verdict
 // says so.
 import { checkIn } from '../../../../crd/schema/check-asked.ts';
 import type { CheckNote, Fault } from '../../../../crd/schema/check.ts';
@@ -24,11 +24,17 @@ export const faults: Rule = {
   },
 };
 
-/** A Pod that has gone by now has possibly gone after the last write. Then nobody has measured the fault, and it must not count. */
+/**
+ * Whether the test has finished writing. A Pod that has gone by now has possibly gone after the last write. Then nobody has measured the fault, and it
+ * must not count.
+ */
 const isPastWrites = ({ now }: Observed, { spec, check }: Task): boolean =>
   now - milliseconds(check?.writingTime ?? '') > checkIn(spec).durationMs;
 
-/** The note has the Pod before its eviction. So a fault counts once, wherever the operator is killed. */
+/**
+ * Records a fault as done once its Pod is gone or terminating. The note names the Pod before its eviction, so a fault counts once, wherever the operator
+ * is killed.
+ */
 function noteEnd({ members }: Observed, { ending, ...note }: CheckNote): Act | undefined {
   if (ending === undefined || members.some(({ pod }) => pod?.uid === ending.podUID && !pod.deleting)) return undefined;
   const { type, member } = ending;
@@ -36,6 +42,7 @@ function noteEnd({ members }: Observed, { ending, ...note }: CheckNote): Act | u
   return act('EndingLeader', `The test ${note.operation} has ended ${member}.`, [{ kind: 'RecordCheck', note: next }]);
 }
 
+/** Evicts or kills the leader's Pod, if a fault is due and safe. */
 function makeFault(o: Observed, task: Task, note: CheckNote): Act | undefined {
   const [type, leader] = [dueFault(o, task, note.faults?.length ?? 0), leaderOf(o)];
   if (type === undefined || leader?.pod === undefined || !isSafe(o, leader, task)) return undefined;
@@ -46,9 +53,10 @@ function makeFault(o: Observed, task: Task, note: CheckNote): Act | undefined {
   ]);
 }
 
-/** Without a fault at the beginning, and at the end. */
+/** How long the test runs without a fault at its beginning, and at its end. */
 const [firstMs, lastMs] = [3_000, 8_000];
 
+/** The next fault, if its time has come. Faults are spread evenly over the test. */
 function dueFault({ now }: Observed, { spec, check }: Task, happened: number): Fault | undefined {
   const { faults: all, durationMs } = checkIn(spec);
   const elapsedMs = now - milliseconds(check?.writingTime ?? '');
@@ -56,13 +64,14 @@ function dueFault({ now }: Observed, { spec, check }: Task, happened: number): F
   return elapsedMs >= dueMs && elapsedMs <= durationMs - lastMs ? all[happened] : undefined;
 }
 
-/** The new Pod of a member gets no node if its volume belongs to a cordoned one. */
+/** Whether the leader may be stopped now. Not on a cordoned node: the new Pod gets no node if its volume belongs to that one. */
 const isSafe = (o: Observed, leader: Member, { spec }: Task): boolean =>
   isWhole(o) &&
   !isInMemory(o, leader) &&
   !isOnCordonedNode(o, leader) &&
   (spec.ignoreWindow || closedNow(o) === undefined);
 
+/** Whether there are three voters or more, all ready and on the current spec, and the PodDisruptionBudget allows an eviction. */
 function isWhole(o: Observed): boolean {
   const serving = healthyVoters(o).filter(({ pod }) => pod?.ready === true && !pod.deleting);
   const isCalm = membersBehind(o).length === 0 && o.budget?.status?.disruptionsAllowed !== 0;
