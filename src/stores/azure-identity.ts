@@ -11,12 +11,12 @@ import type { Patience } from './patience.ts';
 import { agentFor } from './proxy.ts';
 import { isPassing, tokensOf, type NoToken } from './tokens.ts';
 
-/** Azure sets the variable in Pods that have its label. Otherwise the identity is that of the node. */
+/** Whether the Pod uses Workload Identity: Azure sets this variable in Pods that have its label. Otherwise the node's managed identity is used. */
 const isOfWorkload = (): boolean => process.env['AZURE_FEDERATED_TOKEN_FILE'] !== undefined;
 
-/** Throws NoToken. */
+/** The credential of the Pod's Workload Identity, or of the node's managed identity. Its `getToken` throws a `TokenError`. */
 export function cloudIdentity(connecting: TokenCredentialOptions, patience: Patience): TokenCredential {
-  // The request to the store is repeated, and with it that for the token.
+  // No retries here: the request to the store is retried, and the token request with it.
   const options = { ...connecting, retryOptions: { maxRetries: 0 } };
   const getToken = tokensOf(() => {
     const credential = isOfWorkload() ? ofWorkload(options) : ofNode(options);
@@ -41,7 +41,7 @@ function ofNode(options: TokenCredentialOptions): TokenCredential {
   return new ManagedIdentityCredential({ ...options, ...(clientId ? { clientId } : {}), agent: new Agent() });
 }
 
-/** Of a failed request for the addresses of a tenant, the library keeps only a code in its message. */
+/** Classifies a failure to get an Azure token. Of a failed lookup of a tenant's endpoints, the library keeps only a code in its message. */
 export const tokenFailure = (error: NoToken): Failure =>
   error.message.startsWith('endpoints_resolution_error') ? noTenant : failureOfRequest(error);
 

@@ -6,7 +6,7 @@ export type AzureSecret =
   | { readonly kind: 'Key'; readonly accountName: string | undefined; readonly accountKey: string }
   | { readonly kind: 'SAS'; readonly token: URLSearchParams };
 
-/** After our own names: those of the CSI drivers of Azure, of its command `az`, of Velero, Flux and Gardener. */
+/** The accepted key names in the Secret: ours first, then those of Azure's CSI drivers, its `az` command, Velero, Flux and Gardener. */
 const names = {
   accountName: ['accountName', 'azurestorageaccountname', 'AZURE_STORAGE_ACCOUNT', 'storageAccount'],
   accountKey: [
@@ -38,17 +38,17 @@ const lackOf = (keys: readonly string[]): string =>
     ? 'does not exist, or has no value for accountName'
     : `needs accountName and accountKey, or sasToken. Its keys are ${keys.slice(0, 5).join(', ')}`;
 
-/** Of a connection string. */
+/** The value of one setting in a connection string. */
 const setting = (connection: string, name: string): string | undefined =>
   new RegExp(`(?:^|;)\\s*${name}=([^;]+)`).exec(connection)?.[1];
 
-/** As people paste it: alone, after a question mark, in a URL or a connection string, in quotes, or from a web page. */
+/** Parses a SAS token as people paste it: alone, after a question mark, in a URL or a connection string, in quotes, or from a web page. */
 export function sasTokenIn(pasted: string): URLSearchParams {
   const text = pasted.replace(/["'\s]/g, '').replace(/&amp;|\\u0026/g, '&');
   const query = setting(text, 'SharedAccessSignature') ?? text;
   // In a signature, a plus is no space.
   const token = new URLSearchParams(query.slice(query.indexOf('?') + 1).replaceAll('+', '%2B'));
-  // They say what a URL does.
+  // These parameters select the operation of a URL, and are no part of the token.
   for (const name of ['restype', 'comp']) token.delete(name);
   return token;
 }

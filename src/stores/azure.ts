@@ -1,5 +1,5 @@
-// Azure Blob Storage. The library uploads, but its requests are repeated here: it has no limit of time for a part, and does not repeat after
-// the answers of proxies, such as 502.
+// Azure Blob Storage. The library uploads, but its requests are retried here: it has no timeout for a part, and does not retry after proxy responses such as
+// 502.
 import { Readable } from 'node:stream';
 import {
   AnonymousCredential,
@@ -24,17 +24,17 @@ import { NoToken } from './tokens.ts';
 
 type Details = NonNullable<Destination['azure']>;
 
-/** How the agent proves who it is. */
+/** How the agent authenticates to Azure. */
 interface Login {
   readonly credential: Parameters<typeof newPipeline>[0];
-  /** For each URL. */
+  /** Appended to each URL: the SAS token, if there is one. */
   readonly query: string;
   readonly secrets: readonly string[];
-  /** What this kind of login adds to the words of the store. */
+  /** Adds the message or advice that is specific to this kind of credentials. */
   readonly explain: (failure: Failure, error: unknown) => Failure;
 }
 
-/** Two parts are on their way while the third is filled. */
+/** Two parts are in flight while the third is filled. */
 const atOnce = 2;
 
 export async function azureStore(details: Details, credentials: string, patience: Patience): Promise<Client> {
@@ -55,7 +55,7 @@ export async function azureStore(details: Details, credentials: string, patience
     read: (name, from, signal) => download(containerWith, name, from, signal),
     async list(prefix, ask) {
       const objects: StoredObject[] = [];
-      // The usual 5000 take much memory as XML.
+      // The default page of 5000 takes much memory as XML.
       const pages = containerWith(repeating(ask)).listBlobsFlat({ prefix }).byPage({ maxPageSize: 1000 });
       for await (const { segment } of pages) {
         objects.push(
@@ -76,10 +76,10 @@ export async function azureStore(details: Details, credentials: string, patience
 
 type Send = (request: WebResource, next: RequestPolicy) => ReturnType<RequestPolicy['sendRequest']>;
 
-/** Clients of the container, each with its own way to send a request. */
+/** Creates a container client that sends its requests through the given function. */
 type Containers = (send: Send) => ContainerClient;
 
-/** The library reads HTTPS_PROXY unless it has these, and throws at forms that other programs take. Our agents make all connections. */
+/** Dummy proxy settings. Without them the library reads HTTPS_PROXY, and throws at forms that other programs accept. Our HTTP agents make all connections. */
 const proxyOptions = { host: 'http://unused.invalid', port: 80 };
 
 function containers({ serviceURL, container }: Details, { credential, query }: Login): Containers {
@@ -93,7 +93,7 @@ function containers({ serviceURL, container }: Details, { credential, query }: L
   };
 }
 
-/** Takes the answer before the library does, which refuses one without Content-Length. Proxies send such answers. */
+/** Starts a download, and intercepts the response: the library rejects one without Content-Length, which proxies send. */
 async function download(
   containerWith: Containers,
   name: string,
@@ -162,6 +162,7 @@ function withToken(token: URLSearchParams, secret: string): Login {
   };
 }
 
+/** Returns a function that adds to a failure the advice listed for its Azure error code. */
 const advising =
   (advices: Readonly<Record<string, string>>) =>
   (failure: Failure): Failure => {

@@ -1,21 +1,24 @@
-// What a kind of store must offer. `patient.ts` makes a Store of it: it ends calls that hang, repeats them, and translates their errors.
+// The interface that each storage backend implements. `RetryingStore` turns it into a `Store`: it adds timeouts and retries, and translates errors.
 import type { Failure } from './failures.ts';
 import type { Ask } from './patience.ts';
 import type { StoredObject } from './store.ts';
 
-/** A call with a signal is one try. A call of several requests sends each with `ask`. All throw the errors of their library, or a StoreError. */
+/**
+ * A storage backend. A call with a signal is one attempt. A call of several requests sends each through `ask`. All throw their library's errors or a
+ * StoreError.
+ */
 export interface Client {
   write(name: string, body: AsyncIterable<Uint8Array>, writing: Writing): Promise<void>;
-  /** Asks for the content from this byte on. The signal also ends the body. */
+  /** Requests the content from this byte offset on. The signal also aborts the body. */
   read(name: string, from: number, signal: AbortSignal): Promise<Download>;
-  /** In any order. */
+  /** Lists the objects under a prefix, in any order. */
   list(prefix: string, ask: Ask): Promise<readonly StoredObject[]>;
   delete(name: string, signal: AbortSignal): Promise<void>;
   clean(prefix: string, ask: Ask): Promise<void>;
   readonly failureOf: (error: unknown) => Failure;
-  /** Values that no message contains. The name of an account or the ID of a key is none. */
+  /** Values to redact from error messages. An account name or a key ID is not a secret. */
   readonly secrets: readonly string[];
-  /** No answer can get lost. So a write that failed is not durable, even if its object can be read. */
+  /** True for a volume, where no response can get lost. So a write that failed is not durable, even if its object can be read. */
   readonly isLocal?: boolean;
 }
 
@@ -26,6 +29,7 @@ export interface Writing {
   readonly ask: Ask;
 }
 
+/** The response to a read request. */
 export interface Download {
   /** The byte that the body begins with. 0 if the store or a proxy has ignored the range. */
   readonly start: number;
@@ -36,7 +40,7 @@ export interface Download {
   readonly body: AsyncIterable<Uint8Array>;
 }
 
-/** From the headers Content-Range and Content-Length of an answer. */
+/** The start offset of a response and the size of the whole object, from the headers Content-Range and Content-Length. */
 export function extentOf(
   range: string | undefined,
   length: number | string | undefined,

@@ -1,18 +1,18 @@
-// Errors of the stores' clients become a StoreError: a code that decides what follows, and the words of the store without its secrets.
+// Converts errors of store clients to a StoreError: a code that decides what follows, and the store's message with secrets redacted.
 import { StoreError, type StoreCode } from '../errors.ts';
 import { isProxy, proxyPasswords } from './proxy.ts';
 
-/** What a client tells about an error, besides its message. */
+/** A client's classification of one of its errors. */
 export interface Failure {
-  /** The status of HTTP. Absent if no answer came. */
+  /** The HTTP status. Absent if no response came. */
   readonly status?: number | undefined;
   /** The store's own code, such as `NoSuchBucket`. */
   readonly name?: string | undefined;
-  /** Known without a status, such as a full disk. */
+  /** Set if the code is known without a status, such as for a full disk. */
   readonly code?: StoreCode | undefined;
-  /** Instead of the message of the error. */
+  /** Replaces the message of the error. */
   readonly words?: string | undefined;
-  /** A short sentence that leads to the field. It is never cut off. */
+  /** A short sentence that names the field to check. It is never truncated. */
   readonly advice?: string | undefined;
 }
 
@@ -21,7 +21,7 @@ interface Source {
   readonly secrets: readonly string[];
 }
 
-/** `missing` is the code for the status 404, which mostly means that the bucket is missing. */
+/** Converts any client error to a StoreError. `missing` is the code for status 404, which mostly means that the bucket is missing. */
 export function storeErrorOf(error: unknown, { failureOf, secrets }: Source, missing?: StoreCode): StoreError {
   if (error instanceof StoreError) return error;
   const own = failureOf(error);
@@ -30,7 +30,7 @@ export function storeErrorOf(error: unknown, { failureOf, secrets }: Source, mis
   return new StoreError(codeOf(failure, missing), words, { cause: error });
 }
 
-/** The codes of stores for which the status says the wrong thing. Only `Unreachable` is tried again at once. */
+/** Error names of stores whose HTTP status would give the wrong code. Only `Unreachable` is retried at once. */
 const byName: Readonly<Record<string, StoreCode>> = {
   // S3 and its likes, with 400.
   RequestTimeout: 'Unreachable',
@@ -80,7 +80,7 @@ function codeOfStatus(status: number | undefined, missing: StoreCode): StoreCode
   return byStatus[status] ?? (status >= 500 ? 'Unreachable' : 'Refused');
 }
 
-/** Why no connection can be made, if waiting does not help. */
+/** A cause of connection failures that retrying does not fix. */
 export type Trouble =
   | 'host' // DNS does not know the name
   | 'certificate' // of an unknown CA
@@ -126,11 +126,11 @@ function causesOf(error: unknown, depth = 4): readonly Cause[] {
   return [error, ...[cause, errors].flat().flatMap((inner) => causesOf(inner, depth - 1))];
 }
 
-/** The libraries of Google and Azure keep only the code and the message of this error. */
+/** The HTTP status of a failed proxy CONNECT. Falls back on the message: Google's and Azure's libraries keep only the code and message of this error. */
 const statusOfTunnel = (error: Cause): number | undefined =>
   error.statusCode ?? (Number(/HTTP\/1\.\d (\d{3})/.exec(messageOf(error))?.[1]) || undefined);
 
-/** What went wrong before the store was asked. */
+/** Recognizes a failure at the proxy, before the request reached the store. Undefined for other errors. */
 function failureOfProxy(error: unknown, { status }: Failure): Failure | undefined {
   const causes = causesOf(error);
   const advice = 'Check HTTPS_PROXY, HTTP_PROXY and NO_PROXY in `backup.agent.env`';
@@ -146,14 +146,14 @@ function failureOfProxy(error: unknown, { status }: Failure): Failure | undefine
 
 const longest = 150;
 
-/** URLs have signatures and tokens in their queries. */
+/** Matches URLs, to redact them: their queries have signatures and tokens. */
 const url = /\b[a-z][a-z\d+.-]*:\/\/[^\s'")]+/gi;
 const query = /\?[^\s'")]*=[^\s'")]*/g;
 
-/** Users cannot give options to Node. */
+/** Matches Node's advice about its own options, to remove it: users cannot pass options to Node. */
 const adviceOfNode = /; if the root CA is installed locally, .*$/;
 
-/** Only one of its fields is for people. */
+/** Matches an OpenSSL error string, and captures its only human-readable field. */
 const ofOpenSSL = /\S+:error:\w+:SSL routines:[^:]*:([^:]*).*/;
 
 function wordsOf(error: unknown, { status, name, words: own, advice }: Failure, secrets: readonly string[]): string {
@@ -172,7 +172,7 @@ function wordsOf(error: unknown, { status, name, words: own, advice }: Failure, 
 
 const shortened = (text: string, most: number): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);
 
-/** Node tries all addresses of a host, and reports their errors in an error without a message. */
+/** The message of an error. Unwraps the AggregateError without a message that Node throws after trying all addresses of a host. */
 export function messageOf(error: unknown): string {
   const { message, errors }: { message?: unknown; errors?: unknown } = Object(error);
   if (typeof message !== 'string') return String(error);

@@ -1,4 +1,4 @@
-// Who the agent is for Google: the key in a Secret, or the cloud identity of the Pod.
+// Authentication to Google Cloud: with the service account key in a Secret, or the cloud identity of the Pod.
 import { Agent } from 'node:http';
 import { gaxios, GoogleAuth, type JWTInput } from 'google-auth-library';
 import { StoreError } from '../errors.ts';
@@ -7,7 +7,7 @@ import type { Patience } from './patience.ts';
 import { readKey } from './secret.ts';
 import { isPassing, tokensOf, type NoToken } from './tokens.ts';
 
-/** After our own name: those in the instructions of Google, Velero, Flux and Gardener. */
+/** The accepted key names in the Secret: ours first, then those in the instructions of Google, Velero, Flux and Gardener. */
 const keyNames = [
   'serviceAccount.json',
   'key.json',
@@ -28,10 +28,10 @@ export async function readAccount(folder: string, secret: string): Promise<JWTIn
   }
 }
 
-/** The libraries look for a project if they have none, which can fail. No request for objects needs one. */
+/** Keeps the libraries from looking up a project, which can fail. No request for objects needs one. */
 export const projectId = 'none';
 
-/** The headers that authorize a request. Without an account: those of the cloud identity. Throws NoToken. */
+/** Returns a function that gets the authorization headers, from the cloud identity if there is no account. That function throws a `TokenError`. */
 export function authorization(
   account: JWTInput | undefined,
   agent: (url: URL) => Agent,
@@ -55,6 +55,7 @@ export function authorization(
   }, patience);
 }
 
+/** Classifies a failure to get a Google token. */
 export function tokenFailure({ message, cause }: NoToken, secret: string | undefined): Failure {
   if (message.startsWith('Could not load the default credentials'))
     return { code: 'Refused', words: 'The Pod has no cloud identity, and the destination has no credentialsSecret' };

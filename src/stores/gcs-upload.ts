@@ -15,7 +15,7 @@ interface Session {
   readonly ask: Ask;
 }
 
-/** `uploads` is the URL for the uploads of the bucket. */
+/** Writes one object with a resumable upload. `uploads` is the upload URL of the bucket. */
 export async function upload(
   send: Send,
   uploads: string,
@@ -41,7 +41,7 @@ export async function upload(
         continue;
       }
       sending = sendPart(session, part, start);
-      // The error is thrown when its turn comes. Without this Node ends the process before that.
+      // The error is thrown when this promise is awaited. Without a handler, Node exits before that.
       sending.catch(() => undefined);
       start += size;
     }
@@ -52,7 +52,7 @@ export async function upload(
   await sendPart(session, last, start, crc.toString());
 }
 
-/** Piece by piece: a whole part would hold up the one on its way. */
+/** Passes the body through and updates the CRC, chunk by chunk: summing a whole part would hold up the one in flight. */
 async function* summed(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncGenerator<Uint8Array> {
   for await (const piece of body) {
     crc.update(Buffer.from(piece.buffer, piece.byteOffset, piece.length));
@@ -60,7 +60,7 @@ async function* summed(body: AsyncIterable<Uint8Array>, crc: CRC32C): AsyncGener
   }
 }
 
-/** With the CRC of the object, the part is the last. A part can be sent again as it is: the store ignores the bytes that it has already. */
+/** Uploads one part. With the CRC of the object, it is the last. A part can be resent as it is: the store ignores the bytes that it has already. */
 async function sendPart({ url, send, ask }: Session, part: Uint8Array, start: number, crc?: string): Promise<void> {
   const end = start + part.length;
   const range = part.length === 0 ? '*' : `${start}-${end - 1}`;
@@ -80,5 +80,5 @@ async function sendPart({ url, send, ask }: Session, part: Uint8Array, start: nu
   });
 }
 
-/** The end of a part leaves the buffers of the system unseen. */
+/** Multiplies the idle timeout for a part: its end drains from the system's buffers without visible progress. */
 const slowness = 2;

@@ -1,4 +1,4 @@
-// Google Cloud Storage, by its JSON API. The calls of the library take no signal, and so have no end.
+// Google Cloud Storage, by its JSON API. The library's calls take no abort signal, and so cannot time out.
 import type { Agent } from 'node:http';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -53,7 +53,7 @@ export async function gcsStore(
   };
 }
 
-/** One for each origin, so that connections are used again. */
+/** Returns a lookup with one HTTP agent for each origin, so that connections are reused. */
 function agents(): (url: URL) => Agent {
   const made = new Map<string, Agent>();
   return (url) => {
@@ -93,7 +93,7 @@ interface Refusal {
   readonly error?: { readonly message?: string; readonly errors?: readonly { readonly reason?: string }[] };
 }
 
-/** The store explains in JSON, or in plain text for a download. */
+/** Builds an error from a response body, which is JSON, or plain text for a download. */
 function errorOf(status: number, body: unknown): Error {
   const { error }: Refusal = Object(typeof body === 'string' ? jsonIn(body) : body);
   const message = error?.message ?? (typeof body === 'string' ? body : '');
@@ -103,7 +103,7 @@ function errorOf(status: number, body: unknown): Error {
 function failureOf(error: unknown): Failure {
   const { status, reason, message }: { status?: number; reason?: string; message?: string } = Object(error);
   if (status === undefined) return {};
-  // With the name of the object, there is no room for the end of a retention.
+  // Drops the object's name from the message: with it, there is no room for the expiry date of a retention policy.
   const words = message
     ?.replace(/^Object '[^']*' is/, 'The object is')
     .replace(' and cannot be deleted or overwritten', '');

@@ -15,7 +15,7 @@ export interface Folders {
   readonly volume: string;
 }
 
-/** Throws a StoreError if a Secret lacks a key. */
+/** Opens the store of a destination, with timeouts and retries. Throws a StoreError if a Secret lacks a key. */
 export async function openStore(destination: Destination, folders: Folders, patience = usualPatience): Promise<Store> {
   return new PatientStore(await clientOf(destination, folders, patience), patience);
 }

@@ -7,14 +7,14 @@ const smallestPart = 8 * mebibyte;
 /** The limits of S3. Those of the other stores are no lower. */
 export const mostParts = 10_000;
 const largestObject = 5 * 2 ** 40;
-/** Data that does not compress grows a little, and the database grows until its snapshot begins. */
+/** Margin on the expected size: incompressible data grows a little, and the database grows until its snapshot begins. */
 const headroom = 1.1;
-/** What the agent needs besides its parts. */
+/** The memory that the agent needs besides its part buffers. */
 const otherMemory = 128 * mebibyte;
 
 /**
- * One size for all parts, because some stores refuse others. Throws `Refused` if the upload would fail, and that only near its end.
- * `memory` is the limit of the container, or 0.
+ * Chooses the part size of a multipart upload: one for all parts, because some stores refuse others. Throws `Refused` for an upload that would otherwise fail
+ * only near its end. `memory` is the limit of the container, or 0.
  */
 export function partSizeFor(expectedSize = 0, memory = process.constrainedMemory()): number {
   if (expectedSize > largestObject) throw new StoreError('Refused', 'An object in a store has at most 5 TiB');
@@ -26,7 +26,7 @@ export function partSizeFor(expectedSize = 0, memory = process.constrainedMemory
   throw new StoreError('Refused', `This database needs parts of ${size / mebibyte} MiB. ${advice}`);
 }
 
-/** Sends each part while the next ones are filled. The first has number 1. After an error it waits for the parts on their way, and then throws. */
+/** Sends each part while the next ones are filled. The first has number 1. After an error it waits for the parts in flight, and then throws. */
 export async function sendParts(
   parts: AsyncIterable<Uint8Array>,
   send: (part: Uint8Array, number: number) => Promise<void>,
@@ -36,7 +36,7 @@ export async function sendParts(
   try {
     for await (const part of parts) {
       const sent = send(part, (number += 1));
-      // The error is thrown when its turn comes. Without this Node ends the process before that.
+      // The error is thrown when this promise is awaited. Without a handler, Node exits before that.
       sent.catch(() => undefined);
       sending.push(sent);
       // The buffer of the oldest part is the next to be filled.
@@ -48,13 +48,13 @@ export async function sendParts(
   }
 }
 
-/** Two parts are on their way while the third is filled. */
+/** Two parts are in flight while the third is filled. */
 const buffers = 3;
 
-/** A buffer of a whole part for each segment of a history makes Node collect all garbage each time. */
+/** A body up to this size gets a small buffer. Allocating a whole part for each history segment causes a full garbage collection each time. */
 export const smallBody = 1 << 17;
 
-/** All parts have this size, except the last. A body without content is one empty part. A part is overwritten `buffers` parts later. */
+/** Splits a body into parts of this size, except the last. An empty body is one empty part. A part is overwritten `partBufferCount` parts later. */
 export async function* partsOf(body: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
   const ring: Buffer[] = [];
   let [count, filled] = [0, 0];

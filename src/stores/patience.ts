@@ -1,24 +1,24 @@
-// How long the agent waits for a store: for an answer, and for the end of an outage.
+// Timeouts and retries for requests to a store.
 import { setTimeout as delay } from 'node:timers/promises';
 import { StoreError } from '../errors.ts';
 
-/** All in milliseconds. */
+/** The timeouts and retry limits for a store, all in milliseconds. */
 export interface Patience {
-  /** A shorter outage is bridged. */
+  /** How long a failing request is retried. */
   readonly outageMs: number;
-  /** A request in which nothing moves for so long is ended. The next try waits twice as long, because the store is possibly just slow. */
+  /** The idle timeout: a request without progress for so long is aborted. It doubles for the next attempt, because the store is possibly just slow. */
   readonly silenceMs: number;
-  /** The longest pause between two tries. */
+  /** The maximum backoff between two attempts. */
   readonly pauseMs: number;
-  /** A write is ended if its client does nothing for so long. */
+  /** A write is aborted if its client does nothing for so long. */
   readonly stallMs: number;
 }
 
 export const usualPatience: Patience = { outageMs: 60_000, silenceMs: 20_000, pauseMs: 3_000, stallMs: 300_000 };
 
 /**
- * Sends a request until it succeeds, or until waiting is of no use. Then it throws the last error. The request calls `alive` when it makes
- * progress. `slowness` multiplies the silence that it is allowed.
+ * Retries a request until it succeeds, or until retrying is of no use. Then it throws the last error. The request calls `alive` when it makes progress.
+ * `slowness` multiplies its idle timeout.
  */
 export type Ask = <T>(request: (signal: AbortSignal, alive: () => void) => Promise<T>, slowness?: number) => Promise<T>;
 
@@ -28,7 +28,7 @@ class Silence extends StoreError {
   }
 }
 
-/** Ends work in which nothing moves, also if the work ignores the signal. */
+/** Aborts work that makes no progress within a limit, also if the work ignores the signal. */
 export class Watch {
   readonly #abort = new AbortController();
   readonly signal = this.#abort.signal;
@@ -41,7 +41,7 @@ export class Watch {
     this.#limitMs = limitMs;
   }
 
-  /** The time counts only while this waits. */
+  /** Awaits the work, and rejects if it stalls. The timer runs only during this call. */
   async over<T>(work: Promise<T>): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>();
     this.#reject = reject;
@@ -55,7 +55,7 @@ export class Watch {
     }
   }
 
-  /** The time begins again. */
+  /** Restarts the timer. Called on progress. */
   readonly alive = (): void => {
     clearTimeout(this.#timer);
     if (this.#reject === undefined || this.#excuses > 0) return;
@@ -65,7 +65,7 @@ export class Watch {
     }, this.#limitMs);
   };
 
-  /** The time does not count during work that has an end of its own. */
+  /** Suspends the timer during work that has a timeout of its own. */
   async excuse<T>(work: Promise<T>): Promise<T> {
     this.#excuses += 1;
     this.alive();
@@ -87,7 +87,7 @@ export class Watch {
   }
 }
 
-/** The tries of one request. The last one begins after the longest outage is over. */
+/** Backoff and timeouts across the attempts of one request. The last attempt begins after `outageMs` has passed. */
 export class Tries {
   readonly #pauseMs: number;
   readonly #firstSilenceMs: number;
@@ -108,18 +108,18 @@ export class Tries {
     return new Watch(this.#silenceMs);
   }
 
-  /** A later failure is another outage. */
+  /** Resets the backoff: a later failure counts as a new outage. */
   progressed(): void {
     this.#outage = undefined;
   }
 
-  /** Waits for the time of the next try. Throws the error if there is none. */
+  /** Waits until the next attempt is due. Throws the error if no attempt is left. */
   async failed(error: unknown, outageMs: number): Promise<void> {
     const silentMs = error instanceof Silence ? this.#silenceMs : 0;
     const { since, failures } = this.#outage ?? { since: performance.now() - silentMs, failures: 0 };
     if (outageMs === 0 || this.#began - since >= outageMs) throw error;
     this.#outage = { since, failures: failures + 1, silenceMs: this.#silenceMs + silentMs };
-    // By chance, so that the agents of many clusters do not come back at the same moment.
+    // With jitter, so that the agents of many clusters do not retry at the same time.
     await delay(this.#pauseMs * Math.min(1, 2 ** (failures - 5)) * (0.5 + Math.random() / 2));
   }
 }

@@ -1,5 +1,5 @@
-// Makes a Store of a client: each call has an end, a short outage is bridged, a download goes on from its last byte, and a lost last answer is
-// looked up.
+// Turns a client into a `Store`: each call has a timeout, short outages are retried, a download resumes at its last byte, and a write whose last response got
+// lost is verified by reading it back.
 import { crc32 } from 'node:zlib';
 import { StoreError } from '../errors.ts';
 import type { Client, Download } from './client.ts';
@@ -10,7 +10,7 @@ import type { Store, StoredObject } from './store.ts';
 export class PatientStore implements Store {
   readonly #client: Client;
   readonly #patience: Patience;
-  /** So the destination is right, and what fails from now on is an outage. */
+  /** Whether the store has ever responded. Then the destination is right, and later failures are outages. */
   #hasAnswered = false;
 
   constructor(client: Client, patience: Patience) {
@@ -31,7 +31,10 @@ export class PatientStore implements Store {
     }
   }
 
-  /** After a lost answer, the next try of the last request fails in many ways. Only the content tells whose object has the name. */
+  /**
+   * Whether a write that reported an error has stored its body after all. After a lost response, the retry of the last request fails in many ways. Only the
+   * content tells whose object has the name.
+   */
   async #has(name: string, { isWhole, content }: Sent): Promise<boolean> {
     if (!isWhole || this.#client.isLocal === true) return false;
     const found = new Content();
@@ -46,7 +49,7 @@ export class PatientStore implements Store {
     return found.size === content.size && found.crc === content.crc;
   }
 
-  /** Streams throw the error of a reader into a generator. This one keeps it from looking like one of the store. */
+  /** Streams an object. This outer generator keeps a consumer's error, which streams throw into a generator, from looking like one of the store. */
   async *read(name: string): AsyncGenerator<Uint8Array> {
     for await (const piece of this.#download(name)) yield piece;
   }
@@ -101,7 +104,7 @@ export class PatientStore implements Store {
     }
   };
 
-  /** How long it is worth waiting. Before the first answer nothing is lost by giving up, and a mistake is more likely than an outage. */
+  /** How long to retry after this error. Shorter before the first response: nothing is lost by giving up, and a mistake is more likely than an outage. */
   #outageMsOf(error: unknown): number {
     if (this.#client.failureOf(error).status !== undefined) this.#hasAnswered = true;
     if (storeErrorOf(error, this.#client).code !== 'Unreachable') return 0;
@@ -117,9 +120,9 @@ export class PatientStore implements Store {
   }
 }
 
-/** One object, from the answers to one or more requests. */
+/** The state of reading one object across one or more requests. */
 class Reading {
-  /** The number of bytes that the reader has. */
+  /** The number of bytes delivered to the consumer. */
   at = 0;
   #size: number | undefined;
   #version: string | undefined;
@@ -128,12 +131,12 @@ class Reading {
     return this.at === this.#size;
   }
 
-  /** 416: the object has no byte at this place. */
+  /** Whether the object is fully read, despite a failed request. Status 416: the object has no byte at this offset. */
   endsWith(status: number | undefined): boolean {
     return this.isWhole || (status === 416 && this.#size === undefined);
   }
 
-  /** The bytes of the download that the reader lacks. */
+  /** Yields the bytes of this response that were not delivered yet. */
   async *goOn(download: Download, watch: Watch): AsyncGenerator<Uint8Array> {
     this.#recognize(download);
     const [pieces, from] = [download.body[Symbol.asyncIterator](), this.at];
@@ -168,7 +171,7 @@ class Reading {
 
 const differ = <T>(a: T | undefined, b: T | undefined): boolean => a !== undefined && b !== undefined && a !== b;
 
-/** Does not wait: a body that hangs never returns. */
+/** Closes a response body without waiting: a body that hangs never returns. */
 function leave(pieces: AsyncIterator<Uint8Array>, watch: Watch): void {
   pieces.return?.().catch(() => undefined);
   watch.end();
@@ -185,15 +188,15 @@ class Content {
 }
 
 /**
- * A body on its way to a client. It remembers its error, because clients wrap it in their own. This is no generator: streams throw the error of
- * a store into a generator, where it looks like one of the body.
+ * Wraps an upload body, and records its size, CRC and error, because clients wrap that error in their own. This is no generator: streams throw the error of a
+ * store into a generator, where it looks like one of the body.
  */
 class Sent implements AsyncIterable<Uint8Array> {
   readonly #body: AsyncIterable<Uint8Array>;
   readonly #watch: Watch;
   readonly #stallMs: number;
   readonly content = new Content();
-  /** A body that the client has left also says that it is done. */
+  /** The client has stopped reading early. Such a body also reports `done`. */
   #isLeft = false;
   isWhole = false;
   failure: { readonly error: unknown } | undefined;

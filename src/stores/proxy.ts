@@ -1,5 +1,5 @@
-// The way to a store: direct, or through the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY name. Node makes the connections. Its own reading of
-// NO_PROXY knows neither ranges of addresses nor the names below a domain, and people write both for the other programs in a cluster.
+// Connects to a store directly, or through the proxy that HTTPS_PROXY, HTTP_PROXY and NO_PROXY name. Node makes the connections. Its own parsing of NO_PROXY
+// knows neither CIDR ranges nor subdomains, and people write both for the other programs in a cluster.
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent, type AgentOptions } from 'node:https';
 import { BlockList, isIP } from 'node:net';
@@ -8,14 +8,14 @@ import { StoreError } from '../errors.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** For all requests to the origin of this URL. It keeps its connections. */
+/** A keep-alive HTTP agent for all requests to the origin of this URL, through the proxy if one applies. */
 export function agentFor(url: URL, tls: AgentOptions = {}): HttpAgent {
   const proxy = proxyFor(url)?.href;
   const options = { keepAlive: true, proxyEnv: { http_proxy: proxy, https_proxy: proxy } };
   return url.protocol === 'https:' ? new HttpsAgent({ ...tls, ...options }) : new HttpAgent(options);
 }
 
-/** Throws `Refused` if the variable has no URL of a proxy. */
+/** The proxy for this URL, or undefined for a direct connection. Throws `Refused` if the variable is no proxy URL. */
 export function proxyFor(url: URL, environment: Environment = process.env): URL | undefined {
   const variable = url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   const value = valueOf(variable, environment);
@@ -32,7 +32,7 @@ export function proxyFor(url: URL, environment: Environment = process.env): URL 
   throw new StoreError('Refused', `${variable} must be a URL ${form}`);
 }
 
-/** They answer by who asks, so a proxy would get its own identity. */
+/** Cloud metadata services, which are never proxied: they identify the caller, so a proxy would get its own identity. */
 const identityServices = ['169.254.0.0/16', 'fd00:ec2::/32', 'metadata.google.internal'];
 
 const valueOf = (variable: string, environment: Environment): string =>
@@ -49,7 +49,7 @@ function parsed(value: string): URL | undefined {
   return proxy;
 }
 
-/** An entry of NO_PROXY: `*`, an address, a range, or a domain with all names below it. Addresses and domains can have a port. */
+/** Whether a NO_PROXY entry matches the URL: `*`, an address, a CIDR range, or a domain with its subdomains. Addresses and domains can have a port. */
 function covers(entry: string, url: URL): boolean {
   if (entry === '*') return true;
   const [, name = entry, port] = /^(\[.*\]|[^:]*):(\d+)$/.exec(entry) ?? [];
@@ -71,6 +71,7 @@ function isInRange(address: string, range: string): boolean {
   return list.check(address, family);
 }
 
+/** A host without IPv6 brackets or a trailing dot. */
 const bare = (host: string): string => host.replace(/^\[|\]$|\.$/g, '');
 
 const portOf = ({ port, protocol }: URL): number => Number(port || (protocol === 'https:' ? 443 : 80));
@@ -78,7 +79,7 @@ const portOf = ({ port, protocol }: URL): number => Number(port || (protocol ===
 const proxies = (): readonly URL[] =>
   ['HTTPS_PROXY', 'HTTP_PROXY'].flatMap((variable) => parsed(valueOf(variable, process.env)) ?? []);
 
-/** In each form that a message could have. */
+/** The passwords of the proxies, encoded and decoded, for redaction from messages. */
 export const proxyPasswords = (): readonly string[] =>
   proxies().flatMap(({ password }) => [password, unescape(password)]);
 

@@ -1,4 +1,4 @@
-// The connection to a bucket of S3: keys or cloud identity, CA, proxy and region. Each request is one try.
+// The connection to an S3 bucket: access keys or cloud identity, CA, proxy and region. Each request is one attempt.
 import type { AgentOptions } from 'node:https';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -29,7 +29,7 @@ type Command<I extends ServiceInputTypes, O extends ServiceOutputTypes> = $Comma
 export interface Bucket {
   readonly details: Details;
   readonly secrets: readonly string[];
-  /** Without a signal, the request has the time of one silence. `alive` is called while its body is sent. */
+  /** Sends a command. Without a signal, it times out after `silenceMs`. `alive` is called while its body is sent. */
   send<I extends ServiceInputTypes, O extends ServiceOutputTypes>(
     command: Command<I, O>,
     signal?: AbortSignal,
@@ -52,7 +52,7 @@ export async function connect(details: Details, folders: SecretFolders, { silenc
     credentials: keys ?? cloudIdentity(region, ca, silenceMs),
     requestHandler: handler,
   });
-  /** A refusal can tell the time of the store, or the region of the bucket. */
+  /** Adopts the bucket's region if the error names it. True if that, or a corrected clock skew, makes a retry worthwhile. */
   function learnsFrom(error: unknown): boolean {
     const { region: told, hasSetClock } = answerIn(error);
     if (told === undefined || details.region !== undefined) return hasSetClock;
@@ -94,7 +94,7 @@ const configOf = ({ endpoint, pathStyle }: Details): S3ClientConfig => ({
   expectContinueHeader: false,
 });
 
-/** Also by the names that AWS, Rook and MinIO give them. */
+/** Reads the access keys from the Secret, also under the names that AWS, Rook and MinIO give them. */
 async function keysIn(folder: string, secret: string) {
   const sessionToken = await readOptionalKey(folder, 'sessionToken', 'AWS_SESSION_TOKEN');
   const ofID = ['AWS_ACCESS_KEY_ID', 'AccessKey', 'CONSOLE_ACCESS_KEY', 'rootUser', 'MINIO_ROOT_USER'];
@@ -112,11 +112,13 @@ async function caIn(folder: string, secret: string): Promise<string> {
   throw new StoreError('Refused', `ca.crt of the Secret ${secret} has no certificate in the form PEM`);
 }
 
-/** As in the tools of the stores, the CA need not be a root, and can be the certificate of the store itself. */
+/** TLS options that trust this CA. As in the stores' own tools, it need not be a root, and can be the certificate of the store itself. */
 const trusting = (ca: string | undefined, others: readonly string[] = []): AgentOptions =>
   ca === undefined ? {} : { ca: [...others, ca], allowPartialTrustChain: true };
 
-/** From a client of its own, because the service for tokens has a public CA, unless it is part of the store or behind the same proxy. */
+/**
+ * Gets credentials from the cloud identity. Uses its own client: the token service has a public CA, unless it is part of the store or behind the same proxy.
+ */
 function cloudIdentity(region: string, ca: string | undefined, silenceMs: number) {
   const requestHandler = new Handler(trusting(ca, ca === undefined ? [] : getCACertificates()), silenceMs);
   const { credentials } = new S3Client({ region, requestHandler }).config;
@@ -130,9 +132,9 @@ type Request = Parameters<NodeHttpHandler['handle']>[0];
 type Response = Awaited<ReturnType<NodeHttpHandler['handle']>>['response'];
 type Options = Parameters<NodeHttpHandler['handle']>[1];
 
-/** Sends each request on the way that its host needs. */
+/** Sends each request with the HTTP agent for its origin, direct or through the proxy. */
 class Handler extends NodeHttpHandler {
-  /** Who wants to know that the body of the request with this signal moves. */
+  /** By a request's abort signal: the function to call while its body is sent. */
   readonly watchers = new WeakMap<object, () => void>();
   readonly #byOrigin = new Map<string, NodeHttpHandler>();
   readonly #tls: AgentOptions;
@@ -171,7 +173,7 @@ class Handler extends NodeHttpHandler {
   }
 }
 
-/** The library would read a web page, or no body at all, as a last page without objects. */
+/** The body of a list response. Throws for a web page or an empty body, which the library would read as a last page without objects. */
 async function listIn(response: Response, { query }: Request): Promise<Readable> {
   const body = await buffer(response.body);
   if (response.headers['content-type']?.startsWith('text/html') === true)

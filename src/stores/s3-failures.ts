@@ -1,4 +1,4 @@
-// What an error of the client of S3 means, and which field leads out of it.
+// Classifies errors of the S3 client, and adds advice on which field to fix.
 import {
   AbortMultipartUploadCommand,
   DeleteObjectCommand,
@@ -42,9 +42,9 @@ interface Answer {
   readonly status: number | undefined;
   /** Absent if the answer is not one of S3, such as the page of a proxy. */
   readonly name: string | undefined;
-  /** That of the bucket, if the request was for another one. */
+  /** The bucket's region, if the request was for another one. */
   readonly region: string | undefined;
-  /** The library has set its clock by that of the store. */
+  /** The library has corrected its clock skew by the time of the store. */
   readonly hasSetClock: boolean;
 }
 
@@ -66,11 +66,11 @@ const wrongRegion: ReadonlySet<unknown> = new Set([
   'InvalidRegion',
 ]);
 
-/** The region becomes a part of the host name. */
+/** The region that an error names, if it is well-formed: it becomes a part of the host name. */
 const regionIn = ({ $response, Region }: Thrown): string | undefined =>
   [$response?.headers?.['x-amz-bucket-region'], Region].find((region) => /^[\w-]{1,40}$/.test(region ?? ''));
 
-/** Some Ingresses send it while the store has no Pod. */
+/** Whether the error is a 404 page that is not from S3. Some Ingresses send it while the store has no Pod. */
 export function isPageNotFound(error: unknown): boolean {
   const { $response }: Thrown = Object(error);
   const { status, name } = answerIn(error);
@@ -93,14 +93,14 @@ export function failureOf(error: unknown, details: Details): Failure {
     const advice = region === undefined ? 'Check `s3.region` and `s3.endpoint`' : `Set \`s3.region\` to ${region}`;
     return { status, name, advice };
   }
-  // AWS names the missing right, between two long names.
+  // Shortens the message: AWS names the missing permission between two long ARNs.
   const words = messageOf(error)
     .replace(/^User: \S+/, 'The user')
     .replace(/ on resource: \S+/, '');
   return { status, name, words, advice: name === 'AccessDenied' ? adviceOnRights(error) : adviceByName.get(name) };
 }
 
-/** Most stores do not say which right is missing. So an error remembers the kind of its request. */
+/** Records the command's class on its error, because most stores do not say which permission is missing. */
 export const withRequest = (error: unknown, request: object): unknown =>
   Object.defineProperty(error, 'request', { value: request.constructor, configurable: true });
 
@@ -125,7 +125,7 @@ function failureOfIdentity(error: unknown): Failure {
   return { code: 'Refused', advice: 'Set `s3.credentialsSecret` or `backup.agent.serviceAccountName`' };
 }
 
-/** The library has no words for such an answer, except that it is no XML. */
+/** Classifies a response that is not an S3 error. The library only says that it is no XML. */
 function failureOfOther(error: unknown, status: number, { endpoint }: Details): Failure {
   if (status < 300) return { status, words: `The answer broke off: ${messageOf(error)}` };
   const words = 'The answer is not one of S3';
@@ -154,7 +154,7 @@ const adviceByName: ReadonlyMap<string, string> = new Map([
   ['InvalidObjectState', 'Bring the object back from its archive tier'],
 ]);
 
-/** The store refuses each request with these keys, whatever their rights are. */
+/** Whether the access keys themselves are invalid: the store refuses each request with them, whatever their permissions. */
 export const isAboutKeys = (error: unknown): boolean => adviceByName.get(answerIn(error).name ?? '') === checkKeys;
 
 function adviceWithoutAnswer(error: ConnectionError, { endpoint, pathStyle, bucket }: Details): string | undefined {

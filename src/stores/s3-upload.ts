@@ -1,5 +1,5 @@
-// Writes an object to S3, in the way that the bucket takes. The upload is our own, because `@aws-sdk/lib-storage` copies each part, and answers
-// before it has removed a failed upload.
+// Writes an object to S3, with the options that the bucket accepts. The upload is our own, because `@aws-sdk/lib-storage` copies each part, and returns before
+// it has aborted a failed upload.
 import { createHash } from 'node:crypto';
 import {
   AbortMultipartUploadCommand,
@@ -38,10 +38,10 @@ export async function upload(bucket: Bucket, name: string, body: AsyncIterable<U
 
 type Checksum = 'None' | 'MD5' | 'CRC32';
 
-/** What a write says about the object. */
+/** The ACL, encryption and storage class of a write. */
 type Wishes = Pick<CreateMultipartUploadRequest, 'ACL' | 'ServerSideEncryption' | 'SSEKMSKeyId' | 'StorageClass'>;
 
-/** The end of a part is still in the buffers of the system and of proxies when the last byte has left the agent. */
+/** Multiplies the idle timeout for a part: its end is still in the buffers of the system and of proxies when the last byte has left the agent. */
 const partSlowness = 2;
 
 class Upload {
@@ -51,7 +51,7 @@ class Upload {
   readonly #parts: CompletedPart[] = [];
   #size = 0;
   #id: string | undefined;
-  /** The first part finds out which checksum the bucket takes. */
+  /** The checksum kind that the bucket accepts, found out with the first part. */
   #checksum: Promise<Checksum> | undefined;
 
   constructor(bucket: Bucket, name: string, ask: Ask) {
@@ -128,8 +128,8 @@ class Upload {
   }
 
   /**
-   * For stores that refuse or ignore the condition. Names are unique by themselves, so a key that cannot list is no obstacle:
-   * this resolves to the error of the list.
+   * Throws `Exists` if a list shows the object, for stores that refuse or ignore If-None-Match. Names are unique by themselves, so credentials that cannot list
+   * are no obstacle: this then resolves to the error of the list.
    */
   async #refuseIfTaken(): Promise<unknown> {
     const { Bucket, Key } = this.#object;
@@ -140,7 +140,7 @@ class Upload {
     return undefined;
   }
 
-  /** One try, and never throws: the caller has an error to report already, and the next attempt removes what stays. */
+  /** Aborts the multipart upload. Tries once and never throws: the caller has an error to report already, and the next attempt removes what stays. */
   async abort(): Promise<void> {
     if (this.#id === undefined) return;
     const abort = new AbortMultipartUploadCommand({ ...this.#object, UploadId: this.#id });
@@ -156,13 +156,16 @@ function checksumOf(body: Uint8Array, checksum: Checksum) {
   return checksum === 'CRC32' ? crc32 : {};
 }
 
-/** The stores have no common code for "this header is missing", or for "this header is unknown". */
+/** Whether the store refused with 400. The stores have no common code for "this header is missing", or for "this header is unknown". */
 function isBadRequest(error: unknown): boolean {
   const answer = answerIn(error);
   return answer.status === 400 && codeOf(answer) === 'Refused';
 }
 
-/** A bucket with Object Lock wants a checksum of each write. All stores know MD5, so that refusal tells best what else is wrong. */
+/**
+ * Writes with CRC32 on AWS or if configured. Otherwise tries no checksum, MD5, then CRC32: a bucket with Object Lock requires one. All stores know MD5, so that
+ * refusal tells best what else is wrong.
+ */
 async function withChecksum<T>(
   { checksums, endpoint }: Details,
   write: (checksum: Checksum) => Promise<T>,
@@ -178,7 +181,7 @@ async function withChecksum<T>(
   });
 }
 
-/** With the condition "no object has this name", if the store knows it. */
+/** Writes with the condition "no object has this name", and again without it if the store does not support it. */
 function withCondition<T>(write: (condition: { readonly IfNoneMatch?: '*' }) => Promise<T>): Promise<T> {
   return write({ IfNoneMatch: '*' }).catch((error: unknown) => {
     if (!isBadRequest(error) && !isUnknownRequest(error)) throw error;
@@ -187,8 +190,8 @@ function withCondition<T>(write: (condition: { readonly IfNoneMatch?: '*' }) => 
 }
 
 /**
- * A manifest is small and often read, so it gets the storage class only if a policy insists. The policy of a bucket in another account often
- * insists that the owner of the bucket gets the object.
+ * Writes with the configured options, and tries variants after AccessDenied. A manifest is small and often read, so it gets the storage class only if a policy
+ * insists. The policy of a bucket in another account often insists on the ACL `bucket-owner-full-control`.
  */
 async function withWishes<T>(details: Details, name: string, write: (wishes: Wishes) => Promise<T>): Promise<T> {
   const { encryption: ServerSideEncryption, kmsKeyID: SSEKMSKeyId, storageClass } = details;
@@ -205,7 +208,7 @@ async function withWishes<T>(details: Details, name: string, write: (wishes: Wis
   return others.reduce(next, write(first));
 }
 
-/** If a guess is refused too, the refusal before it is the one to report. */
+/** For `catch`: if a fallback is refused too, throws the earlier refusal, which is the one to report. */
 const keep =
   (earlier: unknown) =>
   (error: unknown): never => {

@@ -17,7 +17,7 @@ import { connect, type Bucket, type SecretFolders } from './s3-bucket.ts';
 import { answerIn, failureOf, isUnknownRequest, type Details } from './s3-failures.ts';
 import { upload } from './s3-upload.ts';
 
-/** Throws a StoreError if a Secret lacks a key. */
+/** The client for an S3 destination. Throws a StoreError if a Secret lacks a key. */
 export async function s3Store(details: Details, folders: SecretFolders, patience: Patience): Promise<Client> {
   const bucket = await connect(details, folders, patience);
   const Bucket = details.bucket;
@@ -43,7 +43,7 @@ export async function s3Store(details: Details, folders: SecretFolders, patience
   };
 }
 
-/** Undefined if the store knows only the first version of lists. Such a store refuses the second one, or ends a page without a token. */
+/** Lists with ListObjectsV2. Undefined if the store supports only version 1: it refuses the request, or truncates a page without a token. */
 async function listByTokens(bucket: Bucket, Prefix: string, ask: Ask): Promise<readonly _Object[] | undefined> {
   const objects: _Object[] = [];
   for (let ContinuationToken: string | undefined; ;) {
@@ -74,7 +74,7 @@ async function listByNames(bucket: Bucket, Prefix: string, ask: Ask): Promise<re
   }
 }
 
-/** MinIO lists uploads only by their whole name, so this finds none there. It removes them by itself after a day. */
+/** Aborts the unfinished multipart uploads under a prefix. Finds none on MinIO, which lists them only by whole name, and removes them itself after a day. */
 async function abortUploads(bucket: Bucket, Prefix: string, ask: Ask): Promise<void> {
   const Bucket = bucket.details.bucket;
   for (let last: ListMultipartUploadsCommandOutput | undefined; ;) {
@@ -91,7 +91,7 @@ async function abortUploads(bucket: Bucket, Prefix: string, ask: Ask): Promise<v
   }
 }
 
-/** Some stores answer with an error if there is nothing to do. */
+/** For `catch`: ignores one S3 error. Some stores answer with an error if there is nothing to do. */
 const ignore =
   (name: string) =>
   (error: unknown): void => {

@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { StoreError } from '../errors.ts';
 
-/** Throws `Refused` if the Secret has the key under none of its names. */
+/** Reads a required value of a mounted Secret. Throws `Refused` if the Secret has the key under none of its names. */
 export async function readKey(folder: string, secret: string, key: string, ...otherNames: string[]): Promise<string> {
   const value = await readOptionalKey(folder, key, ...otherNames);
   if (value !== undefined) return value;
@@ -30,7 +30,7 @@ export async function readOptionalKey(folder: string, ...names: string[]): Promi
 
 const plain = (name: string): string => name.toLowerCase().replace(/[_-]/g, '');
 
-/** The kubelet keeps its own entries in the folder, whose names begin with two dots. */
+/** The key names of a mounted Secret, without the kubelet's own entries, which begin with two dots. */
 export async function keysIn(folder: string): Promise<readonly string[]> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;

@@ -1,21 +1,21 @@
 // The tokens of a cloud identity. Another service than the store issues them, and a message says which of the two has failed.
 import type { Patience } from './patience.ts';
 
-/** The cause is the error of the library. There is none if the service was silent. */
+/** No token could be obtained. The cause is the error of the library. There is none after a timeout. */
 export class NoToken extends Error {
   override readonly name = 'NoToken';
 }
 
 /**
- * `create` makes a credential of a library, which keeps its token until that expires. After a failure a new credential is made: the libraries
- * let later calls wait for a request that hangs, or repeat an old error for a minute.
+ * Returns a function that gets a token, with a timeout. `create` makes a library's credential, which caches its token until that expires. After a failure a new
+ * credential is made: the libraries let later calls wait for a request that hangs, or repeat an old error for a minute.
  */
 export function tokensOf<T>(create: () => () => Promise<T>, { silenceMs }: Patience): () => Promise<T> {
   let credential: (() => Promise<T>) | undefined;
   const ask = async (): Promise<T> => (credential ??= create())();
   return async () => {
     const { promise, resolve, reject } = Promise.withResolvers<T>();
-    // Before the request to the store counts as silent.
+    // Fires before the idle timeout of the request to the store.
     const timer = setTimeout(() => reject(new NoToken('no answer')), silenceMs * 0.75);
     ask().then(resolve, (cause: unknown) => reject(new NoToken(String(Object(cause).message), { cause })));
     try {
@@ -29,5 +29,5 @@ export function tokensOf<T>(create: () => () => Promise<T>, { silenceMs }: Patie
   };
 }
 
-/** Whether a service that has answered with this status can have a token soon. The metadata service of Azure says 410 while it is updated. */
+/** Whether this HTTP status of a token service is worth a retry. The metadata service of Azure says 410 while it is updated. */
 export const isPassing = (status: number): boolean => status >= 500 || [408, 410, 429].includes(status);

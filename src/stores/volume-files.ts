@@ -5,10 +5,10 @@ import { dirname } from 'node:path';
 
 const unknownCall = ['ENOTSUP', 'ENOSYS', 'EINVAL'];
 
-/** How file systems say that they can't do something at all. */
+/** The error codes with which file systems reject an operation that they do not support. */
 export const unsupported: readonly string[] = [...unknownCall, 'EPERM', 'EACCES'];
 
-/** Shares give these, and Node has neither a name nor words for them. */
+/** Errors of network shares, for which Node has neither a code nor a message. */
 const ofShares = { EDQUOT: 'disk quota exceeded', ESTALE: 'stale file handle' } as const;
 
 const shareErrorIn = (error: unknown) =>
@@ -16,7 +16,7 @@ const shareErrorIn = (error: unknown) =>
 
 export const codeOf = (error: unknown): string => shareErrorIn(error)?.[0] ?? String(Object(error).code);
 
-/** `ENOSPC: no space left on device`. What follows in the message has paths that only the Pod knows. */
+/** The start of the message, such as `ENOSPC: no space left on device`. The rest has paths that only the Pod knows. */
 export const fileErrorWords = (error: unknown): string | undefined =>
   shareErrorIn(error)?.join(': ') ?? String(Object(error).message).split(', ')[0];
 
@@ -28,7 +28,7 @@ export const ifCode =
     throw error;
   };
 
-/** Never the root itself: a root that is not there is a volume that is not mounted. */
+/** Creates a folder and its parents below the root. Never the root itself: a missing root is a volume that is not mounted. */
 export async function createFolders(root: string, folder: string): Promise<void> {
   if (folder === root) return;
   await createFolders(root, dirname(folder));
@@ -39,10 +39,10 @@ export async function createFolders(root: string, folder: string): Promise<void>
   if (isNew) await share(folder, around.gid, mode);
 }
 
-/** Throws EEXIST if the name is taken. After any other error, the file is gone. */
+/** Writes and syncs a new file. Throws EEXIST if the name is taken. After any other error, the file is gone. */
 export async function createFile(path: string, body: AsyncIterable<Uint8Array>): Promise<void> {
   const around = await stat(dirname(path));
-  // Also in a folder that is open to all users: a snapshot has all secrets of its cluster.
+  // Not world-readable, even in a folder that is: a snapshot has all secrets of its cluster.
   const mode = 0o640;
   const created = await open(path, 'wx', mode);
   try {
@@ -57,13 +57,13 @@ export async function createFile(path: string, body: AsyncIterable<Uint8Array>):
   }
 }
 
-/** The umask has taken bits from the mode. Many shares have one owner and one mode for all files, and refuse both calls. */
+/** Sets the group, and the mode bits that the umask has removed. Ignores errors: many shares have one owner and mode for all files, and refuse both calls. */
 async function share(path: string, group: number, mode: number): Promise<void> {
   await chown(path, -1, group).catch(() => undefined);
   await chmod(path, mode).catch(() => undefined);
 }
 
-/** Shares that can't sync a folder write its names at once. */
+/** Syncs a folder, where that is supported. Shares that can't do it write its names at once. */
 export const syncFolder = (path: string): Promise<void> => sync(path).catch(ifCode(unsupported, undefined));
 
 /** After this, the content of a file, or the names in a folder, survive a power cut. */

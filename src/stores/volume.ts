@@ -56,12 +56,12 @@ export function volumeStore(root: string): Client {
 }
 
 const highWaterMark = 1 << 18;
-/** A mounted bucket reads a large folder in many requests, and shows no progress meanwhile. */
+/** Multiplies the idle timeout for a list: a mounted bucket reads a large folder in many requests, and shows no progress meanwhile. */
 const slowness = 3;
 
 const ifMissing = <T>(value: T) => ifCode(['ENOENT'], value);
 
-/** In the safest way that the volume has. */
+/** Gives a finished file its final name, in the safest way that the volume supports: hard link, rename, or copy. */
 async function giveName(part: string, path: string): Promise<void> {
   // Unlike a rename, a link never replaces a file. Volumes without links refuse with all kinds of errors.
   const isLinked = await link(part, path).then(
@@ -79,13 +79,13 @@ async function giveName(part: string, path: string): Promise<void> {
   await createFile(path, source.createReadStream({ highWaterMark, autoClose: false }));
 }
 
-/** A new folder is durable only when the folder around it is synced. */
+/** Syncs a folder and its parents up to the root: a new folder is durable only when its parent is synced. */
 async function syncFolders(root: string, folder: string): Promise<void> {
   await syncFolder(folder);
   if (folder !== root) await syncFolders(root, dirname(folder));
 }
 
-/** Reads only the folder that the prefix names, and those below it: the agent can't read all folders of a volume. */
+/** The names of all files with this prefix. Reads only the folder that the prefix names, and those below it: the agent can't read all folders of a volume. */
 async function namesOf(root: string, prefix: string): Promise<readonly string[]> {
   // A folder that is not there is a volume that is not mounted.
   await access(root);
@@ -103,7 +103,7 @@ async function namesOf(root: string, prefix: string): Promise<readonly string[]>
   return namesIn(prefix.slice(0, prefix.lastIndexOf('/') + 1));
 }
 
-/** So many files are asked for their size at once. All at once would fill the memory. */
+/** How many files are asked for their size at once. Without a limit, this would fill the memory. */
 const atOnce = 64;
 
 async function withSizes(root: string, names: readonly string[], ask: Ask): Promise<readonly StoredObject[]> {
@@ -128,7 +128,7 @@ function failureOf(error: unknown): Failure {
   return { words, code: codes[name] ?? (unsupported.includes(name) ? 'Refused' : 'Unreachable') };
 }
 
-/** All others are of a volume that has a fault, such as EIO and ESTALE. */
+/** The store code for each error that a retry does not fix. All others are faults of the volume, such as EIO and ESTALE. */
 const codes: Readonly<Record<string, StoreCode>> = {
   EEXIST: 'Exists',
   EROFS: 'Refused',
@@ -149,7 +149,7 @@ function ofAnotherOwner(path: string): Failure {
   return { name: 'EACCES', code: 'Refused', words, advice };
 }
 
-/** The last file or folder on this path that the agent can see is the one that keeps it out. */
+/** The stats of the deepest file or folder on this path that the agent can see. That is the one that denies access. */
 function nearest(path: string): Stats {
   try {
     return statSync(path);
