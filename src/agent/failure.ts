@@ -1,8 +1,8 @@
-// What stops the agent, as an answer to the operator.
+// Converts the errors that end the agent into its answer to the operator.
 import { EtcdError, StoreError, type StoreCode } from '../errors.ts';
 import type { Answer, FailureReason } from './protocol/task.ts';
 
-/** An end that the operator has a reason for. */
+/** An error that ends the task, with the reason that the operator reports in the status. */
 export class Failure extends Error {
   override readonly name = 'Failure';
   readonly reason: FailureReason;
@@ -24,11 +24,11 @@ export function refusal(error: unknown): StoreError {
   throw error;
 }
 
-/** Without the last full stop. */
+/** The message of an error without its final full stop, for use inside a sentence. */
 export const wordsOf = (error: unknown): string =>
   (error instanceof Error ? error.message : String(error)).replace(/[\s.]+$/, '');
 
-/** The kubelet keeps 4,096 bytes of the answer. */
+/** Keeps the answer below the 4,096 bytes that the kubelet keeps of a termination message. */
 const longest = 1_000;
 
 export function answerTo(error: unknown): Answer {
@@ -36,7 +36,7 @@ export function answerTo(error: unknown): Answer {
   return { ok: false, reason, message: message.slice(0, longest) };
 }
 
-/** With a whole sentence for the status. */
+/** The reason for an error, and a whole sentence for the status. */
 function reasonAndMessage(error: unknown): readonly [FailureReason, string] {
   if (error instanceof Failure) return [error.reason, error.message];
   const words = wordsOf(error);

@@ -86,14 +86,14 @@ async function performWithStore(
   });
 }
 
-/** Only this task loads SQLite. */
+/** Runs ListChanges or RestoreKeys. The latter is imported on demand, because only it loads SQLite. */
 async function readKeys(task: KeysTask, tools: KeysTools): Promise<Answer> {
   if (task.kind === 'ListChanges') return listChanges(task, tools);
   const { restoreKeys } = await import('./keys/restore-keys.ts');
   return restoreKeys(task, { ...tools, identity });
 }
 
-/** The recorder tries again by itself, so its store gives up early, and the status names the trouble early. */
+/** Runs the recorder until the Pod stops. It retries by itself, so its store gives up early, and the status reports the problem early. */
 async function record(task: RecordTask, stopping: AbortSignal): Promise<Answer> {
   const store = reopening(() => openStore(task.destination, storeFolders, { ...usualPatience, outageMs: 5_000 }));
   const usual = { pace: usualPace, waitingBytes: usualWaitingBytes, standStill };
@@ -119,7 +119,7 @@ function end(answer: Answer, task?: Task): never {
 const stopping = new AbortController();
 const stopped = new Failure('SnapshotInterrupted', 'The Pod of the agent was stopped.');
 
-/** The store gets some time to remove what is not complete. */
+/** How long the store gets after a signal to remove incomplete uploads. */
 const cleaningMs = 10_000;
 
 for (const signal of ['SIGTERM', 'SIGINT']) {

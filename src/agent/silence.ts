@@ -1,6 +1,6 @@
-// Ends a transfer in which nothing moves any more.
+// An idle timeout for streams.
 
-/** The pieces of the source. Throws when the next piece takes longer. */
+/** Passes the chunks of the source through. Throws `late()` if the next one takes longer than `milliseconds`. */
 export async function* withinTime<T>(
   source: AsyncIterable<T>,
   milliseconds: number,

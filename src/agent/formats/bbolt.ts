@@ -7,13 +7,13 @@ export interface Meta {
   readonly pages: number;
   /** The page that lists the buckets. */
   readonly root: number;
-  /** The number of the last write. The first two pages have a copy of this record each, and are written in turns. */
+  /** The ID of the last write transaction. The first two pages have a copy of this record each, and are written alternately. */
   readonly write: number;
 }
 
 export const metaEnd = 80;
 
-/** From the first or the second page. A stream of etcd has the newest state in the first one, and a file that was in use possibly not. */
+/** Parses a meta page: the first or the second. A stream of etcd has the newest state in the first one, and a file that was in use possibly not. */
 export function readMeta(page: Buffer): Meta {
   if (page.readUInt32LE(16) !== 0xed0cdaed || page.readUInt32LE(20) !== 2) throw new Error('not a database of etcd');
   return {
@@ -28,7 +28,7 @@ export interface Header {
   readonly number: number;
   readonly kind: 'branch' | 'leaf' | 'other';
   readonly elements: number;
-  /** The content goes on in this number of further pages. */
+  /** The number of overflow pages that follow. */
   readonly more: number;
 }
 
@@ -65,23 +65,23 @@ export function entriesOf(page: Buffer): readonly (readonly [key: Buffer, value:
 }
 
 export interface Bucket {
-  /** The first page of its own tree. Zero: the bucket is small, and has no page. */
+  /** The root page of its own tree. Zero for an inline bucket, which has no page. */
   readonly root: number;
-  /** Of a small bucket. */
+  /** The entries of an inline bucket. */
   readonly entries: ReturnType<typeof entriesOf>;
 }
 
-/** The value of an element that is a bucket. */
+/** Parses the value of an element that is a bucket. */
 export function readBucket(value: Buffer): Bucket {
   const root = pageNumber(value, 0);
   return { root, entries: root === 0 ? entriesOf(pageInside(value)) : [] };
 }
 
-/** Of a small bucket. */
+/** The page that is embedded in the value of an inline bucket. */
 export const pageInside = (value: Buffer): Buffer => value.subarray(16);
 
-/** Changes the page: it then has no elements. */
+/** Sets the element count of a page to zero, in place. */
 export const empty = (page: Buffer): unknown => page.writeUInt16LE(0, 10);
 
-/** Page numbers have 64 bits. The upper 16 are zero in every file that fits on a disk. */
+/** Reads a page number. It has 64 bits, but the upper 16 are zero in every file that fits on a disk. */
 const pageNumber = (bytes: Buffer, at: number): number => bytes.readUIntLE(at, 6);

@@ -1,9 +1,10 @@
-// What the small buckets of etcd say about a snapshot.
+// Reads revisions, storage version, alarms and the authentication flag from the inline bbolt buckets of a snapshot.
 import { fromBinary } from '@bufbuild/protobuf';
 import { AlarmMemberSchema, AlarmType } from '../../etcd/gen/rpc_pb.ts';
 import { readBucket, type Bucket } from './bbolt.ts';
 import type { Manifest } from '../protocol/task.ts';
 
+/** What the small bbolt buckets of an etcd database say about it. */
 export interface BucketFacts {
   /** Absent where the tree with all keys has its own pages. */
   readonly lastRevision?: bigint;

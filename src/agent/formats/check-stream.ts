@@ -1,5 +1,5 @@
-// The database on its way from etcd: read and checked as it passes. Etcd sends its digest at the end. The stream ends without an error only if
-// the digest is right, so a store never completes a damaged object.
+// Parses and verifies a snapshot while it streams from etcd. Etcd sends its digest at the end. The stream ends without an error only if the digest is right, so
+// a store never completes a damaged object.
 import { createHash } from 'node:crypto';
 import { Bug, EtcdError } from '../../errors.ts';
 import { DatabaseReader, type Contents } from './database-reader.ts';
@@ -29,12 +29,12 @@ export class CheckedStream {
     this.#reader = new DatabaseReader(revision);
   }
 
-  /** Between 0 and 1. */
+  /** The fraction of the database that was read, between 0 and 1. */
   get progress(): number {
     return this.#reader.passed / Math.max(this.#reader.size, 1);
   }
 
-  /** After the end of the stream. */
+  /** The contents, size and digest of the database. Only available after the end of the stream. */
   database(): Database {
     if (this.#database === undefined) throw new Bug('the store ended before the snapshot');
     return this.#database;
@@ -83,6 +83,7 @@ export class CheckedStream {
   }
 }
 
+/** Passes the chunks through, and reports an error of etcd as SnapshotInterrupted. */
 async function* interrupted(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   try {
     yield* pieces;

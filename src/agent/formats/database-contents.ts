@@ -13,7 +13,7 @@ export interface FileContents {
   readonly contains: Manifest['contains'];
 }
 
-/** Throws if the file is not one of etcd. */
+/** Reads the revision, version and flags of a database file. Throws if the file is not one of etcd. */
 export async function contentsOf(path: string): Promise<FileContents> {
   await using file = await open(path);
   const meta = await newestMeta(file);

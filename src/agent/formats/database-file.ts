@@ -14,7 +14,7 @@ export async function newestMeta(file: FileHandle): Promise<Meta> {
   return second.write > first.write ? second : first;
 }
 
-/** One page, or several if one is too small. */
+/** The leaf pages that list the top-level buckets: one, or several if one is too small. */
 export const listsOfBuckets = (file: FileHandle, meta: Meta): Promise<readonly Page[]> =>
   leavesOf(file, meta, meta.root);
 

@@ -16,6 +16,7 @@ export interface Contents {
 
 const revisionSize = 8;
 
+/** A streaming bbolt parser that finds the revision and flags of a snapshot. */
 export class DatabaseReader {
   #meta: Meta | undefined;
   /** The number of the next page, and its first bytes. */
@@ -32,7 +33,7 @@ export class DatabaseReader {
   #lists: readonly number[] = [];
   /** The first page of a list that goes on in the next page. */
   #unfinished: Buffer | undefined;
-  /** Of a list of buckets, the place of its facts in `#known`. Most of these pages are old copies, so equal facts are kept once. */
+  /** For a page that lists buckets, the index of its facts in `#distinctFacts`. Most of these pages are old copies, so equal facts are kept once. */
   readonly #facts = new PageNumbers();
   readonly #known = new Map<string, { readonly place: number; readonly facts: BucketFacts }>();
 
@@ -46,7 +47,7 @@ export class DatabaseReader {
     return this.#meta === undefined ? 0 : this.#meta.pages * this.#meta.pageSize;
   }
 
-  /** Bytes that have passed. */
+  /** The number of bytes added so far. */
   get passed(): number {
     return this.#next * (this.#meta?.pageSize ?? 0) + this.#rest.length;
   }
@@ -61,7 +62,7 @@ export class DatabaseReader {
     this.#rest = Buffer.from(bytes.subarray(at));
   }
 
-  /** After the last byte. */
+  /** The revisions and flags of the snapshot. Call it after the last byte. */
   contents(): Contents {
     const known = [...this.#known.values()];
     const facts = mergeFacts(this.#lists.map((list) => known[this.#facts.get(list) ?? -1]?.facts ?? {}));
@@ -146,7 +147,7 @@ export class DatabaseReader {
   }
 }
 
-/** Undefined for the middle of a large value that only looks like a list of buckets. */
+/** Parses a page that lists buckets. Undefined for the middle of a large value that only looks like one. */
 function factsIn(list: Buffer): { readonly facts: BucketFacts; readonly keyRoot: bigint } | undefined {
   try {
     const buckets = entriesOf(list).map(([name, value]) => [name.toString(), value] as const);

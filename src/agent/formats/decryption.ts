@@ -1,4 +1,4 @@
-// Decrypts a stream in the format of age. No error has the words of the package: its words about a bad identity contain the identity.
+// Decrypts a stream in the format of age. No error has the package's message: that about a bad identity contains the identity.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Decrypter } from 'age-encryption';
@@ -6,7 +6,7 @@ import { StoreError } from '../../errors.ts';
 import { Failure } from '../failure.ts';
 import { namesIn } from './restored-volume.ts';
 
-/** `folder` has the keys of a Secret as files, with one identity a line. */
+/** Decrypts a stream with the age identities in `folder`: the keys of a Secret as files, with one identity a line. */
 export async function decrypt(source: AsyncIterable<Uint8Array>, folder: string): Promise<AsyncIterable<Uint8Array>> {
   const decrypter = new Decrypter();
   for (const identity of await identitiesIn(folder)) add(decrypter, identity);

@@ -34,7 +34,7 @@ export async function* encrypt(
   yield seal(key, number, true, Buffer.concat(held));
 }
 
-/** The package keeps the key of the file to itself, but hands it to each recipient. So one of the recipients is our own. */
+/** Creates the age header and the file key. The package keeps that key to itself, but hands it to each recipient. So one of the recipients is our own. */
 async function begin(
   recipients: readonly string[],
 ): Promise<{ readonly header: Uint8Array; readonly fileKey: Uint8Array }> {
@@ -52,7 +52,7 @@ async function begin(
   return { header: empty.subarray(0, -32), fileKey };
 }
 
-/** The CRD knows only the form of a key. A letter too few or a wrong one is noticed here. */
+/** Adds a public key, or throws InvalidRecipient. The CRD checks only its form: a missing or wrong letter is noticed here. */
 function add(encrypter: Encrypter, recipient: string): void {
   try {
     encrypter.addRecipient(recipient);

@@ -17,7 +17,7 @@ async function* piecesOf(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
 }
 
-/** Throws a Failure if the store has no manifest of format 1 with this name. `listedSize` tells a damaged object from the page of a proxy. */
+/** Reads a manifest. Throws an `AgentError` if the store has none of format 1 with this name. `listedSize` tells a damaged object from the page of a proxy. */
 export async function readManifest(name: string, store: Store, listedSize?: number): Promise<Manifest> {
   const content = await beginningOf(store.read(name)).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'NotFound') throw error;
@@ -34,7 +34,7 @@ export async function readManifest(name: string, store: Store, listedSize?: numb
     : new Failure('SnapshotDamaged', `The object ${name} is damaged, or no manifest of a snapshot.`);
 }
 
-/** Undefined: the manifest is damaged, so this is no snapshot. An error: this is possibly a good snapshot. A proxy can also say 404. */
+/** Like `readManifest`, but returns errors. Undefined: damaged, so this is no snapshot. An error: possibly a good snapshot, as a proxy can also say 404. */
 export async function tryManifest(
   name: string,
   store: Store,
@@ -52,6 +52,7 @@ export async function tryManifest(
 /** A manifest has about 1 KiB. A database with the name of a manifest must not fill the memory. */
 const mostBytes = 256 * 1024;
 
+/** Reads an object into memory, and stops once it exceeds `maxManifestBytes`. */
 export async function beginningOf(object: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
   let size = 0;

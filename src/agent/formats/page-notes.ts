@@ -1,7 +1,7 @@
-// What the reader of a database notes about pages that have passed. A database of 100 GiB has 26 million pages, so nothing is kept for each one.
-// Only a few notes are asked for, at the end.
+// Compact per-page records for `DatabaseReader`. A database of 100 GiB has 26 million pages, so nothing is kept for each one. Only a few records are looked up,
+// at the end.
 
-/** A number for some pages, in 8 bytes each. */
+/** A map from page number to number, with 8 bytes an entry and linear lookup. */
 export class PageNumbers {
   #pairs = new Uint32Array(1024);
   #length = 0;
@@ -20,6 +20,7 @@ export class PageNumbers {
   }
 }
 
+/** How many of the lowest and of the highest revisions `LastLeafCandidates` keeps. */
 const keptAtEachEnd = 8192;
 
 /**

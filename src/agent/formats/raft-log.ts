@@ -40,9 +40,8 @@ export async function readLog(folder: string): Promise<Log> {
 }
 
 /**
- * Notes in the log that all its entries are committed, as a leader would. Etcd drops the others when it starts alone, but clients have possibly
- * got their answer. The member also becomes a voter: etcd does not start alone as a learner. Only for a copy: with the original, other members
- * could return and disagree.
+ * Marks all entries of the WAL as committed, as a leader would. Etcd drops the others when it starts alone, but clients have possibly got their answer. The
+ * member also becomes a voter: etcd does not start alone as a learner. Only for a clone: with the original, other members could return and disagree.
  */
 export async function commitAll(folder: string): Promise<LastEntry> {
   const { member, last, state, end } = await readLog(folder);
@@ -72,10 +71,10 @@ async function appendCommitted(end: Position, type: number, record: Uint8Array, 
   await file.sync();
 }
 
-/** The type of such an entry. */
+/** The raft entry type of a membership change. */
 const membershipChange = 1n;
 
-/** Etcd ignores this for a member that votes already. */
+/** The ConfChange that promotes a learner. Etcd ignores it for a member that votes already. */
 function promotionOf(member: bigint): Uint8Array {
   const context = Buffer.from(`{"id":${String(member)},"isPromote":true}`);
   return written({ 1: 0n, 2: 0n, 3: member, 4: context });
@@ -104,13 +103,13 @@ async function readFile(path: string, before: Log, isNewest: boolean): Promise<L
   return log;
 }
 
-/** Undefined if the record is not what etcd wrote. Each file begins with the checksum of the file before it. */
+/** The running checksum after a record, or undefined if the record is corrupt. Each file begins with the checksum of the file before it. */
 function checksumAfter(before: number, { type, checksum, data }: LogRecord): number | undefined {
   if (type === types.checksum) return before === 0 || before === checksum ? checksum : undefined;
   return addToChecksum(before, data) === checksum ? checksum : undefined;
 }
 
-/** An entry replaces an earlier one with the same index, and all behind that one. */
+/** Updates the summary with one record. An entry replaces an earlier one with the same index, and all after that one. */
 function withRecord(log: Log, { type, data }: LogRecord): Log {
   if (type === types.member) {
     const { 1: member } = fieldsIn(data);
@@ -152,7 +151,7 @@ async function* framesOf(path: string): AsyncGenerator<{ readonly bytes: Buffer;
 
 const sector = 512;
 
-/** A disk writes whole sectors. If one of them has only zeros, the machine stopped during the write, and no client has got an answer. */
+/** Whether a record has a sector of only zeros. A disk writes whole sectors, so the machine stopped during the write, and no client has got an answer. */
 function isCutShort(bytes: Buffer, at: number): boolean {
   let from = 0;
   while (from < bytes.length) {
@@ -205,7 +204,7 @@ export function written(fields: Fields): Uint8Array {
   return writer.finish();
 }
 
-/** For the checksum CRC-32C. Node has only the one of zip files. */
+/** The lookup table for CRC-32C (Castagnoli). Node has only the CRC of zip files. */
 const castagnoli = Uint32Array.from({ length: 256 }, (_, byte) => {
   let value = byte;
   for (let bit = 0; bit < 8; bit += 1) value = value & 1 ? (value >>> 1) ^ 0x82f63b78 : value >>> 1;

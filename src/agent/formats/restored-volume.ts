@@ -25,7 +25,7 @@ export const noteSource = ({ folder }: RestoredVolume, source: Source): Promise<
 export const noted = async (folder: string): Promise<Source> =>
   JSON.parse(await readFile(join(folder, manifestFile), 'utf8'));
 
-/** Nothing if the folder does not exist. */
+/** The names in a folder. Empty if the folder does not exist. */
 export async function namesIn(folder: string): Promise<readonly string[]> {
   try {
     return await readdir(folder);
@@ -35,7 +35,7 @@ export async function namesIn(folder: string): Promise<readonly string[]> {
   }
 }
 
-/** Writes to the volume. Throws a Failure if the volume has no room. */
+/** Awaits a write to the volume, and reports a full disk as VolumeTooSmall. */
 export async function withRoom(write: Promise<unknown>, what: string): Promise<void> {
   try {
     await write;

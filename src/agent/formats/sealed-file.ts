@@ -7,21 +7,21 @@ import { withRoom } from './restored-volume.ts';
 
 export const digestSize = 32;
 
-/** Of the first bytes of a file. */
+/** The SHA-256 of the first `size` bytes of a file. */
 export async function digestOf(path: string, size: number): Promise<Buffer> {
   const hash = createHash('sha256');
   for await (const piece of createReadStream(path, { end: size - 1, highWaterMark: 1 << 20 })) hash.update(piece);
   return hash.digest();
 }
 
-/** Bytes of the pages. The file of a member has room for more. */
+/** The bytes that the pages of a database take. The file of a member has room for more. */
 export async function databaseSize(path: string): Promise<number> {
   await using file = await open(path);
   const { pages, pageSize } = await newestMeta(file);
   return pages * pageSize;
 }
 
-/** Makes a snapshot of a database, or of a snapshot that was changed. */
+/** Truncates a database, or a snapshot that was changed, to its pages and appends their SHA-256. That makes it a valid snapshot. */
 export async function seal(path: string): Promise<void> {
   const size = await databaseSize(path);
   await truncate(path, size);

@@ -1,10 +1,10 @@
-// Links runs by their hashes. A recorder on a lost node can go on beside its successor, so the segments of a part form a tree. Pure.
+// Links runs by their hashes. A recorder on a lost node can go on beside its successor, so the segments of a generation form a tree. Pure.
 // Danger avoided: a restore crosses a missing segment, or replays what a member with other data has sent.
 import { noHash, partName, type Part, type Void } from './names.ts';
 import type { Cause } from '../protocol/record-task.ts';
 import type { Run } from './runs.ts';
 
-/** An unbroken chain of runs that nothing continues. Branches of one part share their first runs. */
+/** An unbroken chain of runs that nothing continues. Branches of one generation share their first runs. */
 export interface Branch {
   readonly part: Part;
   /** Why it does not continue an earlier one. */
@@ -35,7 +35,7 @@ export function branchesOf(all: readonly Run[], voids: readonly Void[]): readonl
     });
 }
 
-/** The oldest first. Numbers must fall, so forged names make no loop. */
+/** The runs that lead to `tip`, the oldest first. Numbers must fall, so forged names make no loop. */
 function chainTo(tip: Run, parentOf: (run: Run) => Run | undefined): readonly Run[] {
   const chain: Run[] = [];
   let run: Run | undefined = tip;

@@ -1,4 +1,4 @@
-// Adds segments to one part of a history. One segment is one object, so an upload that is interrupted leaves nothing.
+// Appends segments to one generation of a history. One segment is one object, so an upload that is interrupted leaves nothing.
 import { StoreError } from '../../errors.ts';
 import type { Entry } from './entry.ts';
 import {
@@ -15,11 +15,12 @@ import { runOf, type Run } from './runs.ts';
 import { onePiece, packSegment, type Packed } from './segment.ts';
 import type { Shelf } from './shelf.ts';
 
-/** What becomes one segment. */
+/** The entries and metadata that become one segment. */
 export interface Batch extends Pick<Segment, 'after' | 'last' | 'time' | 'late' | 'member' | 'digest'> {
   readonly entries: readonly Entry[];
 }
 
+/** Numbers, hash-links and uploads the segments of one generation. */
 export class Chain {
   readonly part: Part;
   readonly #shelf: Shelf;
@@ -27,7 +28,7 @@ export class Chain {
   #end: Segment | undefined;
   #markedHour = '';
 
-  /** `end`: the last segment of a part that exists. */
+  /** `end`: the last segment, to continue a generation that exists. */
   constructor(shelf: Shelf, recipients: readonly string[], part: Part, end?: Segment) {
     this.#shelf = shelf;
     this.#recipients = recipients;
@@ -39,7 +40,7 @@ export class Chain {
     return this.put(await this.pack(batch));
   }
 
-  /** One at a time. The next one can be packed before this one is in the store. */
+  /** Encodes the next segment. Call it for one at a time. The next one can be packed before this one is in the store. */
   async pack({ entries, ...about }: Batch): Promise<Packed> {
     const { number = -1, hash: before = noHash, time = 0 } = this.#end ?? {};
     const earliest = followsClockStep({ time }, about.late) ? 0 : time;
@@ -49,7 +50,7 @@ export class Chain {
     return packed;
   }
 
-  /** In the order of `pack`. After an error, call it again: the store has possibly taken the segment, and then has it once. */
+  /** Uploads a segment, in the order of `pack`. After an error, call it again: the store has possibly taken the segment, and then has it once. */
   async put({ segment, bytes }: Packed): Promise<Run> {
     const hour = { part: this.part, hour: hourAt(segment.time) };
     if (hour.hour !== this.#markedHour) await mark(this.#shelf, hourMarker(hour));
@@ -59,10 +60,10 @@ export class Chain {
   }
 }
 
-/** All that a marker says is in its name. */
+/** Writes a marker object. All that it says is in its name. */
 export const mark = (shelf: Shelf, name: string): Promise<void> => write(shelf, name, Buffer.from('\n'));
 
-/** The name of a segment has its hash, so an object with this name has this content. */
+/** Writes an object, and accepts that it exists: the name of a segment has its hash, so an object with this name has this content. */
 async function write({ store, folder }: Shelf, name: string, bytes: Uint8Array): Promise<void> {
   await store.write(`${folder}${name}`, onePiece(bytes), bytes.length).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'Exists') throw error;

@@ -4,15 +4,16 @@ import { followsClockStep, type Span } from './names.ts';
 import { maxSegmentDistanceMs, splitWhere, type Run } from './runs.ts';
 import { union, widen } from './spans.ts';
 
+/** Consecutive runs during which the recorder's clock did not go back. */
 export interface ClockPeriod {
   readonly runs: readonly Run[];
   /** When a recorder ran, by its own clock. Between these spans none ran, or the clock jumped ahead. */
   readonly observed: readonly Span[];
-  /** Times at which the recorder was behind. */
+  /** Times at which the recorder lagged. */
   readonly late: readonly Span[];
 }
 
-/** `now`: a recorder that began to run in the future had a wrong clock, so it has observed nothing. */
+/** Splits a chain into its clock periods. A recorder that began to run after `now` had a wrong clock, so it has observed nothing. */
 export const clockPeriodsOf = (chain: readonly Run[], now: number): readonly ClockPeriod[] =>
   splitWhere(chain, ({ end }, { late }) => followsClockStep(end, late)).map((runs) => ({
     runs,

@@ -1,11 +1,11 @@
-// What happens in an etcd cluster, one entry after the other. A copy that gets all entries behind a snapshot has the same data as the source.
+// The change log of an etcd cluster. An etcd that is restored from a snapshot and gets all later entries has the same data as the source.
 import type { AuthEntry } from '../../etcd/auth.ts';
 import type { DataHash } from '../../etcd/etcd.ts';
 
 export type Entry = Content & {
   /** Of the source after this entry. A `Transaction` adds one; all other kinds keep it. */
   readonly revision: bigint;
-  /** When the recorder heard of it, in milliseconds since the epoch. Less than that of the entry before only after a clock step. */
+  /** When the recorder received it, in milliseconds since the epoch. Less than that of the entry before only after a clock step. */
   readonly time: number;
 };
 
@@ -18,13 +18,13 @@ export type Content =
   | { readonly kind: 'Revoke'; readonly lease: bigint }
   /** All other leases have ended, and have no keys. A snapshot can have a lease that the recorder never saw. */
   | { readonly kind: 'Leases'; readonly leases: readonly bigint[] }
-  /** The source has forgotten the revisions below `limit`. Can come again. */
+  /** The source has compacted the revisions below `limit`. Can be repeated. */
   | { readonly kind: 'Compaction'; readonly limit: bigint }
   /** All users and roles, without passwords. Only the last of these entries counts. */
   | { readonly kind: 'Auth'; readonly auth: readonly AuthEntry[] }
   /** HashKV of the source at a revision up to that of the entry. Comparable if the copy has the same `compactRevision`; zero: none. */
   | { readonly kind: 'Hash'; readonly hash: DataHash };
 
-/** For a copy that is at this revision. Other kinds than transactions do no harm twice, and a later transaction can need them. */
+/** Whether an etcd at revision `copy` still needs this entry. Other kinds than transactions do no harm twice, and a later transaction can need them. */
 export const isNeeded = ({ kind, revision }: Entry, copy: bigint): boolean =>
   revision > copy || (revision === copy && kind !== 'Transaction');

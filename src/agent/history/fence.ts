@@ -1,7 +1,7 @@
-// The fence stops all writes at the source. It is a role that names the copy, and two alarms CORRUPT: one that all attempts of the copy share,
-// and one of the attempt. None of them makes a revision, and all survive restarts.
-// Dangers avoided: a fence is taken for corruption, or the end of a fence lets a corrupt cluster accept writes. A late call of an earlier attempt
-// ends the fence of a later one.
+// The fence stops all writes at the source. It is a role that names the standby, and two alarms CORRUPT: one that all attempts of the standby share, and one of
+// the attempt. None of them makes a revision, and all survive restarts.
+// Dangers avoided: a fence is taken for corruption, or the end of a fence lets a corrupt cluster accept writes. A late call of an earlier attempt ends the
+// fence of a later one.
 // Why like this: docs/decisions/0037-the-feeder-and-the-fence.md
 import { fenceRoles, type AuthEntry } from '../../etcd/auth.ts';
 import type { Call } from '../../etcd/call.ts';
@@ -10,7 +10,7 @@ import { isAttemptAlarm, isFenceAlarm } from '../../etcd/fence-alarms.ts';
 import { AlarmRequest_AlarmAction as Action, AlarmType, Auth, KV, Maintenance } from '../../etcd/gen/rpc_pb.ts';
 import { etcdError } from '../../etcd/grpc-errors.ts';
 
-/** Each call must be bound to the cluster ID of the source: after a switch, the URLs of the source can lead to the copy. */
+/** The cluster to fence. Each call must be bound to the cluster ID of the source: after a switch, the URLs of the source can lead to the standby. */
 export interface Fenceable {
   call(): Call;
 }
@@ -18,9 +18,9 @@ export interface Fenceable {
 export interface Fence {
   /** `Partly`: the role or the alarm alone, after a feeder was killed between the two, or after somebody has removed one. */
   readonly own: 'None' | 'Partly' | 'Whole';
-  /** The cluster IDs of other copies that have a role here. */
+  /** The cluster IDs of other standbys that have a role here. */
   readonly others: readonly string[];
-  /** Those that belong to no fence. */
+  /** The alarms that belong to no fence. */
   readonly alarms: readonly ('NoSpace' | 'Corrupt')[];
 }
 
@@ -28,7 +28,7 @@ export class FenceRefused extends Error {
   override readonly name = 'FenceRefused';
 }
 
-/** `copy`, here and below: its cluster ID in hexadecimal. */
+/** Reads which fences and alarms the source has. `copy`, here and below: the cluster ID of the standby, in hexadecimal. */
 export async function readFence(source: Fenceable, copy: string): Promise<Fence> {
   const { hasRole, raised, ...rest } = await read(source, copy);
   const hasAlarm = raised.length > 0;
@@ -42,8 +42,8 @@ export async function corruptAlarms(source: Fenceable): Promise<readonly string[
 }
 
 /**
- * Resolves to the last revision of the source. Can be repeated. After any error, a part of the fence can stand: only `endFence` ends that.
- * Throws `FenceRefused` for an alarm or a fence of others. `attempts`, here and below: IDs from `attemptAlarm`.
+ * Stops all writes at the source, and resolves to its last revision. Idempotent. After any error, a part of the fence can stand: only `endFence` ends that.
+ * Throws `FenceRefusedError` for an alarm or a fence of others. `attempts`, here and below: IDs from `attemptAlarm`.
  */
 export async function raiseFence(source: Fenceable, copy: string, ...attempts: string[]): Promise<bigint> {
   const before = refusingOthers(await read(source, copy));
@@ -56,10 +56,7 @@ export async function raiseFence(source: Fenceable, copy: string, ...attempts: s
   return source.call().catchUp();
 }
 
-/**
- * For the fence of a takeover, after which no attempt follows. Raises it again, whatever others have done. Resolves to whether the source was
- * open for writes.
- */
+/** Raises the fence of a takeover again, whatever others have done: no attempt follows a takeover. Resolves to whether the source was open for writes. */
 export async function keepFence(source: Fenceable, copy: string, ...attempts: string[]): Promise<boolean> {
   const { hasRole, raised } = await read(source, copy);
   if (!hasRole) await source.call().ask(Auth.method.roleAdd, { name: fenceRoles + copy });
@@ -82,17 +79,17 @@ export async function endFence(source: Fenceable, copy: string, ...attempts: str
   if (hasRole) await source.call().ask(Auth.method.roleDelete, { role: fenceRoles + copy });
 }
 
-/** What a copy gets of the users and roles of its source. With such a role, corruption of the copy could look like a fence. */
+/** Removes the roles of fences from the users and roles that a standby gets. With such a role, corruption of the standby could look like a fence. */
 export const withoutFences = (entries: readonly AuthEntry[]): readonly AuthEntry[] =>
   entries.filter((entry) => !('role' in entry && entry.role.startsWith(fenceRoles)));
 
 interface Found extends Omit<Fence, 'own'> {
   readonly hasRole: boolean;
-  /** The IDs in the alarms of this copy. */
+  /** The IDs in the alarms of this standby. */
   readonly raised: readonly string[];
 }
 
-/** Both answers go through the log of the source, so they are not old. */
+/** Reads the alarms and roles of the source. Both requests go through its raft log, so the answers are not stale. */
 async function read(source: Fenceable, copy: string): Promise<Found> {
   const call = source.call();
   const [{ alarms }, { roles, header }] = await Promise.all([
@@ -112,7 +109,7 @@ async function read(source: Fenceable, copy: string): Promise<Found> {
   };
 }
 
-/** Anybody with the role root can have made the name of a role. Zero is the alarm without a member. */
+/** Parses a hexadecimal ID, or gives -1: anybody with the role root can have made the name of a role. Zero is the alarm without a member. */
 const idOf = (id: string): bigint => (/^(?!0+$)[0-9a-f]{1,16}$/.test(id) ? BigInt(`0x${id}`) : -1n);
 
 function refusingOthers(found: Found): Found {
@@ -133,7 +130,7 @@ async function stopWrites(source: Fenceable, ids: readonly string[]): Promise<vo
     throw new FenceRefused('The source accepts writes in spite of the alarm CORRUPT.');
 }
 
-/** One after the other, so at most one call can be delayed in the network. */
+/** Activates or deactivates alarms CORRUPT one after the other, so at most one call can be delayed in the network. */
 async function setAlarms(
   source: Fenceable,
   ids: readonly string[],
@@ -143,7 +140,7 @@ async function setAlarms(
     await source.call().ask(Maintenance.method.alarm, { action, memberID: idOf(id), alarm: AlarmType.CORRUPT });
 }
 
-/** The range ends before it starts, so this write changes nothing. */
+/** Probes whether the alarm blocks writes, with a delete that changes nothing: its range ends before it starts. */
 async function refusesWrites(source: Fenceable): Promise<boolean> {
   try {
     await source.call().ask(KV.method.deleteRange, { key: new Uint8Array([2]), rangeEnd: new Uint8Array([1]) });

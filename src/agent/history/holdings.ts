@@ -1,4 +1,4 @@
-// Reads the leases, users and roles in a database file. A copy that is being fed answers no call that lists its users.
+// Reads the leases, users and roles in a database file. An etcd that a feeder leads answers no call that lists its users.
 import { open } from 'node:fs/promises';
 import { fromBinary } from '@bufbuild/protobuf';
 import { permissionOf } from '../../etcd/auth-calls.ts';
@@ -50,7 +50,7 @@ export async function storedIn(path: string): Promise<StoredHoldings> {
   };
 }
 
-/** As in the API, the permissions of the role root do not count. */
+/** The entries for a stored role and its permissions. As in the API, the permissions of the role root do not count. */
 const roleOf = (role: string, value: Buffer): readonly AuthEntry[] => [
   { kind: 'Role', role },
   ...(role === 'root' ? [] : fromBinary(StoredRoleSchema, value).keyPermission).map((each) => permissionOf(role, each)),

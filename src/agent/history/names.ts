@@ -12,12 +12,15 @@ export const format = 1;
 export const historyFolderOf = (destination: Destination, cluster: Parameters<typeof folderOf>[1]): string =>
   folderOf(destination, cluster).replace(/\/$/, '_history/');
 
-/** What one recorder has begun, and later ones have continued. One cluster ID can have several parts with the same revisions. */
+/**
+ * A sequence of segments that one recorder has begun, and later ones have continued: PART in the names, and `part` in fields. One cluster ID can have several
+ * generations with the same revisions.
+ */
 export interface Part {
   readonly clusterID: string;
   /** The time of its first linearizable read. All times here are milliseconds since the epoch. */
   readonly begin: number;
-  /** Why the part before could not go on. */
+  /** Why the previous generation could not go on. */
   readonly cause: Cause;
 }
 
@@ -32,7 +35,7 @@ export const hourAt = (time: number): string => rfc3339(time).replace(/[-:]/g, '
 
 export const partName = ({ clusterID, begin, cause }: Part): string => `${clusterID}/${begin}-${cause}`;
 
-/** This and all other names are relative to the folder of the history. */
+/** The folder of an hour's segments. This and all other names are relative to the folder of the history. */
 export const hourFolder = ({ part, hour }: Hour): string => `${partName(part)}/${hour}/`;
 
 export interface Span {
@@ -40,8 +43,9 @@ export interface Span {
   readonly until: number;
 }
 
+/** The metadata of one stored batch of entries. All of it is in the name of the object. */
 export interface Segment {
-  /** Counts from zero in each part. */
+  /** Counts from zero in each generation. */
   readonly number: number;
   /** The revision before its first entry, and after its last one. */
   readonly after: bigint;
@@ -61,13 +65,13 @@ export interface Segment {
   readonly isEncrypted: boolean;
 }
 
-/** The clock of the recorder went back behind `previous`. The next segment says so with a late span that begins before the time of that one. */
+/** Whether the recorder's clock went back after `previous`. The next segment says so with a late span that begins before the time of that one. */
 export const followsClockStep = (previous: Pick<Segment, 'time'>, late: Span | undefined): boolean =>
   late !== undefined && late.from < previous.time;
 
 export const noHash = '0'.repeat(16);
 
-/** What the hash covers of the name. */
+/** The part of a segment's name that its hash covers. */
 export function nameBeforeHash(segment: Omit<Segment, 'hash'>): string {
   const { number, after, last, time, late, member, digest, before } = segment;
   const span = late === undefined ? [] : [`late${late.from}to${late.until}`];
@@ -99,7 +103,7 @@ export function segmentIn(name: string): Segment | undefined {
   };
 }
 
-/** What came from this member after `equalRevision`, and up to `time`, does not count. */
+/** Marks the data of a divergent member as invalid: what came from it after `equalRevision`, and up to `time`, does not count. */
 export interface Void extends Divergent {
   readonly clusterID: string;
   readonly time: number;
@@ -107,7 +111,7 @@ export interface Void extends Divergent {
 
 export const indexFolder = 'index/';
 
-/** Written before the first segment of the hour, and deleted after the last one. */
+/** The name of an hour's index object. It is written before the first segment of the hour, and deleted after the last one. */
 export const hourMarker = ({ part: { clusterID, begin, cause }, hour }: Hour): string =>
   `${indexFolder}${[format, clusterID, 'hour', begin, cause, hour].join('_')}`;
 

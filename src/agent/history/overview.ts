@@ -5,17 +5,17 @@ import { recoveryWindows, type RecoveryWindow } from './recovery-windows.ts';
 import { gapsIn, overlap, union, widen } from './spans.ts';
 import { firstTimeOf, type Stretch } from './stretches.ts';
 
-/** The ends of interruptions and late spans are the nearest times that can be restored. */
+/** The restorable time range and its gaps. The ends of interruptions and late spans are the nearest times that can be restored. */
 export interface Overview {
   /** Absent if nothing can be restored. */
   readonly span?: Span;
-  /** The last one has no end if the newest stretch has no base. */
+  /** The last one has no end if the newest range has no base. */
   readonly interruptions: readonly { readonly from: number; readonly until?: number; readonly cause: Cause }[];
   /** The store has the writes, but not their times. */
   readonly late: readonly Span[];
 }
 
-/** `windows`: those of the stretches, or a part of them. */
+/** Merges recovery windows into one span with its gaps. `windows`: those of the ranges, or some of them. */
 export function overviewOf(stretches: readonly Stretch[], windows = recoveryWindows(stretches)): Overview {
   const offered = union(windows);
   const [first] = offered;
@@ -37,7 +37,7 @@ export function overviewOf(stretches: readonly Stretch[], windows = recoveryWind
   };
 }
 
-/** Undefined: the stretch behind the gap has all writes of the gap, and only their times are in doubt. */
+/** Why there is a gap before this window. Undefined: the range after the gap has all writes of the gap, and only their times are in doubt. */
 function causeOf(gap: Span, { stretch, period }: RecoveryWindow, all: readonly Stretch[]): Cause | undefined {
   if (!stretch.bases.some((base) => firstTimeOf(base, period) < gap.from))
     return firstCauseAfter(gap.from - 1, all, gap.until + 1) ?? stretch.cause;

@@ -12,16 +12,17 @@ import { contains } from './spans.ts';
 import type { Stretch } from './stretches.ts';
 import type { Moment } from './way.ts';
 
+/** Which part of a history to read: from a revision up to a recovery target. */
 export interface Reading {
   readonly stretch: Stretch;
-  /** The revision that the copy has, as that of the base. */
+  /** The revision that the receiver has already, such as that of the base. */
   readonly after: bigint;
   readonly moment: Moment;
   /** A folder with the identities of age. */
   readonly identities: string;
 }
 
-/** The entries that a copy needs to reach the moment, a segment at a time. Throws a Failure or a StoreError, and never leaves one out. */
+/** Yields the entries up to the recovery target, a segment at a time. Throws an `AgentError` or a StoreError, and never leaves one out. */
 export async function* entriesOf(shelf: Shelf, reading: Reading): AsyncGenerator<readonly Entry[]> {
   const { stretch, after, moment, identities } = reading;
   if (after < stretch.after) throw missing(after);
@@ -58,10 +59,10 @@ async function* downloadAll(shelf: Shelf, runs: readonly Run[], after: bigint) {
 const missing = (revision: bigint): Failure =>
   new Failure('SnapshotNotFound', `The store no longer has all of the history after revision ${revision}.`);
 
-/** Most segments are small, so the time goes into waiting for the store. */
+/** How far downloads run ahead. Most segments are small, so the time goes into waiting for the store. */
 const ahead = { segments: 16, bytes: 16 * 2 ** 20 };
 
-/** `runs`: of one hour. */
+/** Yields the segments of these runs, all of one hour, in order and with prefetching. */
 async function* download(shelf: Shelf, runs: readonly Run[], after: bigint) {
   const [first, last] = [runs[0], runs.at(-1)];
   if (first === undefined || last === undefined) return;
@@ -71,7 +72,7 @@ async function* download(shelf: Shelf, runs: readonly Run[], after: bigint) {
     coming.length >= ahead.segments || coming.reduce((sum, { segment }) => sum + segment.size, 0) >= ahead.bytes;
   for (const [at, segment] of segments.entries()) {
     const bytes = read(shelf, first, segment);
-    // The error counts when it is the turn of this segment.
+    // The error is thrown when this segment is awaited.
     bytes.catch(() => undefined);
     coming.push({ segment, bytes });
     while (isFull() || at === segments.length - 1) {
@@ -82,7 +83,7 @@ async function* download(shelf: Shelf, runs: readonly Run[], after: bigint) {
   }
 }
 
-/** From the beginning of one run to the end of another. The store can have changed since these were listed. */
+/** The segments from the beginning of one run to the end of another, by their hash links. The store can have changed since the runs were listed. */
 function linked(listed: readonly Listed[], first: Run, last: Run): readonly Listed[] {
   const byHash = new Map(listed.map((segment) => [segment.hash, segment]));
   const chain: Listed[] = [];

@@ -1,5 +1,5 @@
-// Decides which times can be restored, for the status and for each restore. Retention starts from the same stretches, and also keeps what
-// only a revision can name. Pure.
+// Decides which times can be restored, for the status and for each restore. Retention starts from the same continuous ranges, and also keeps what only a
+// revision can name. Pure.
 // Danger avoided: after a wrong clock or a second recorder, a restore to a time brings the data of another time, and nobody notices.
 import { clockSlackMs } from '../../values/time.ts';
 import { observedIn, type ClockPeriod } from './clock-periods.ts';
@@ -8,14 +8,14 @@ import { maxSegmentDistanceMs } from './runs.ts';
 import { difference, gapsIn, intersection, overlapping, union, widen } from './spans.ts';
 import { firstTimeOf, type Stretch } from './stretches.ts';
 
-/** Each time in the span can be restored from this stretch. */
+/** A time span in which each point can be restored from the continuous range `stretch`. */
 export interface RecoveryWindow extends Span {
   readonly stretch: Stretch;
   /** The index of the clock period that has these times. */
   readonly period: number;
 }
 
-/** Where windows overlap, they are of one timeline, and the last one counts. `all`: as `stretchesOf` orders them. */
+/** All recovery windows of a history. Where they overlap, they are of one timeline, and the last one counts. `all`: as `continuousRangesOf` orders them. */
 export function recoveryWindows(all: readonly Stretch[]): readonly RecoveryWindow[] {
   const observedByAny = union(all.flatMap(({ periods }) => observedIn(periods)));
   const timelines = [...new Set(all.map(({ timeline }) => timeline))];
@@ -62,7 +62,7 @@ const shownTwice = (own: ClockPeriod, all: readonly ClockPeriod[]): readonly Spa
     widen(span, maxSegmentDistanceMs),
   );
 
-/** Another recorder ended in a gap of this period, and had revisions that this period has only later. So the clock has jumped ahead there. */
+/** The times in doubt because the clock has jumped ahead: another recorder ended in a gap of this period, with revisions that this period has only later. */
 function seenEarlier({ observed, runs }: ClockPeriod, others: readonly Stretch[]): readonly Span[] {
   const gaps = gapsIn(observed);
   return others.flatMap(({ until, last }) => {
@@ -73,7 +73,7 @@ function seenEarlier({ observed, runs }: ClockPeriod, others: readonly Stretch[]
   });
 }
 
-/** The stretch has a revision before the other recorder saw it. So its clock stood still, as that of a paused machine does. */
+/** Whether this range has a revision before the other recorder saw it. Then its clock stood still, as that of a paused machine does. */
 function isClockBehind({ runs, last, until }: Stretch, other: Stretch): boolean {
   const reachedAt = Math.max(until, runs.at(-1)?.late?.until ?? 0);
   return other.after < last && other.runs.some(({ end }) => end.last < last && end.time > reachedAt + clockSlackMs);

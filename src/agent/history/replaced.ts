@@ -12,7 +12,7 @@ import type { Shelf } from './shelf.ts';
 export const replacedFile = ({ folder }: Pick<Shelf, 'folder'>, clusterID: string): string =>
   `${folder}${clusterID}/replaced.json`;
 
-/** Undefined for all but a whole file about this very cluster. Pure. */
+/** The successor that replaced.json names. Undefined for all but a whole file about this very cluster. Pure. */
 export function successorInFile(text: string, sourceID: string): Successor | undefined {
   const { format: its, clusterID: of, replacedBy } = Object(jsonIn(text));
   const { clusterID, name } = Object(replacedBy);
@@ -20,7 +20,7 @@ export function successorInFile(text: string, sourceID: string): Successor | und
   return successorIn(replacementNote(of, { clusterID, name }), sourceID);
 }
 
-/** `ifRefused`: the answer if the credentials cannot read. Throws only while the store is away. */
+/** Reads which cluster has taken over from this one. `ifRefused`: the answer if the credentials cannot read. Throws only while the store is unreachable. */
 export async function readSuccessor(
   shelf: Shelf,
   sourceID: string,
@@ -34,7 +34,7 @@ export async function readSuccessor(
   }
 }
 
-/** Replaces a file that says something else. */
+/** Writes replaced.json, and replaces a file that says something else. */
 export async function writeSuccessor(shelf: Shelf, sourceID: string, replacedBy: Successor): Promise<void> {
   const name = replacedFile(shelf, sourceID);
   const bytes = Buffer.from(`${JSON.stringify({ format, clusterID: sourceID, replacedBy }, undefined, 2)}\n`);

@@ -1,4 +1,4 @@
-// Makes entries of etcd's log from the entries of a history, for a copy that was restored from a snapshot. The requests have no header yet.
+// Converts history entries to raft requests, for an etcd that was restored from a snapshot. The requests have no header yet.
 import { randomBytes } from 'node:crypto';
 import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import type { AuthEntry } from '../../etcd/auth.ts';
@@ -23,14 +23,14 @@ export class Requests {
   #auth: readonly AuthEntry[];
   #wanted: readonly AuthEntry[];
 
-  /** `holdings`: of the base. */
+  /** Starts with the leases, users and roles of the base. */
   constructor({ leases, auth }: Holdings) {
     this.#leases = new Set(leases);
     this.#auth = auth;
     this.#wanted = auth;
   }
 
-  /** Only the request of a `Transaction` makes a revision. */
+  /** The raft requests for one entry. Only that of a `Transaction` makes a revision. */
   of(entry: Entry): readonly Uint8Array[] {
     switch (entry.kind) {
       case 'Transaction':
@@ -55,8 +55,8 @@ export class Requests {
   }
 
   /**
-   * After the last entry: gives the copy the users and roles of that moment. Not earlier, because an entry that is older than the base would
-   * delete a user of the base, and so its password. A user that the base lacks gets a password that nobody knows.
+   * The requests that set the users and roles, to be sent after the last entry. Not earlier, because an entry that is older than the base would delete a user
+   * of the base, and so its password. A user that the base lacks gets a password that nobody knows.
    */
   closing(): readonly Uint8Array[] {
     const [have, wanted] = [this.#auth, this.#wanted];
@@ -78,7 +78,7 @@ export class Requests {
   }
 }
 
-/** A new user gets a password that nobody knows. */
+/** The raft requests that turn the users and roles `have` into `wanted`. A new user gets a password that nobody knows. */
 export function authChanges(have: readonly AuthEntry[], wanted: readonly AuthEntry[]): readonly Uint8Array[] {
   const removed = without(have, wanted).sort((a, b) => order.indexOf(b.kind) - order.indexOf(a.kind));
   const added = without(wanted, have).sort((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));

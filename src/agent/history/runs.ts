@@ -21,6 +21,7 @@ export interface Run extends Hour {
 /** A running recorder stores a segment at least once a minute. Between segments that are further apart, possibly none ran. */
 export const maxSegmentDistanceMs = 70_000;
 
+/** A run of a single segment. */
 export const runOf = ({ part, hour }: Hour, { size, ...end }: Listed): Run => ({
   part,
   hour,
@@ -40,7 +41,7 @@ export interface Boundaries {
   readonly isContinued: (hash: string) => boolean;
 }
 
-/** Keeps every branch: two recorders can continue the same segment. A run ends where the chain branches. */
+/** Merges consecutive segments into runs. Keeps every branch: two recorders can continue the same segment. A run ends where the chain branches. */
 export function condense(hour: Hour, segments: readonly Listed[], boundaries: Boundaries): readonly Run[] {
   const { revisions, isContinued } = boundaries;
   const isPlain = ({ late, after, end }: Run): boolean =>

@@ -30,7 +30,7 @@ export async function packSegment(
   return { segment: { ...unhashed, hash: hashOf(unhashed, bytes) }, bytes };
 }
 
-/** All of its entries, or a Failure. `identities`: a folder with the identities of age. */
+/** Verifies, decrypts and decodes a segment: all of its entries, or an `AgentError`. `identities`: a folder with the identities of age. */
 export async function unpackSegment({ segment, bytes }: Packed, identities: string): Promise<readonly Entry[]> {
   if (hashOf(segment, bytes) !== segment.hash) throw damaged(segment, 'it does not have the hash in its name');
   const content = segment.isEncrypted
@@ -71,7 +71,7 @@ function checkRevisions({ after, last }: Segment, entries: readonly Entry[]): vo
   if (expected !== last) throw new Error(`it ends with revision ${expected} instead of ${last}`);
 }
 
-/** The place in this list is stored. */
+/** The kinds of entries. The index in this list is stored in segments. */
 const kinds = ['Transaction', 'Grant', 'Revoke', 'Leases', 'Compaction', 'Auth', 'Hash'] as const;
 
 function writeContent(writer: BinaryWriter, content: Content): unknown {

@@ -12,6 +12,7 @@ import type { Hour, Index, Void } from './names.ts';
 import { condense, type Listed, type Run } from './runs.ts';
 import type { Listing, Snapshot } from './stretches.ts';
 
+/** Lists the index, segments and snapshots of one cluster's history in its store. */
 export class Shelf {
   readonly store: Store;
   /** The beginning of all names of the history. */
@@ -23,7 +24,7 @@ export class Shelf {
   /** Why the last list could not read the manifest of the newest snapshot. */
   unreadable: Error | undefined;
   readonly #snapshotFolder: string;
-  /** A manifest never changes. Undefined: it is damaged. */
+  /** A cache by name: a manifest never changes. Undefined: it is damaged. */
   #manifests = new Map<string, Manifest | undefined>();
 
   constructor(store: Store, destination: Destination, cluster: Parameters<typeof folderOf>[1], now = () => Date.now()) {
@@ -33,7 +34,7 @@ export class Shelf {
     this.#snapshotFolder = folderOf(destination, cluster);
   }
 
-  /** Everything, of all cluster IDs. `stretchesOf` says what can be restored with it. */
+  /** Lists everything, of all cluster IDs. `continuousRangesOf` says what can be restored with it. */
   async listing(): Promise<Listing> {
     const { hours, voids, hasNewerFormat } = await this.index();
     if (hasNewerFormat) {
@@ -48,7 +49,7 @@ export class Shelf {
     return indexIn(objects.map(({ name }) => name.slice(this.folder.length)));
   }
 
-  /** Of all branches. `endsRun`: a run must end with the segment that has this hash, because the caller has the next one. */
+  /** The runs of all branches in these hours. `endsRun`: a run must end with the segment that has this hash, because the caller has the next one. */
   async runs(
     hours: readonly Hour[],
     revisions: readonly bigint[],
@@ -74,7 +75,7 @@ export class Shelf {
     });
   }
 
-  /** Those that have all their data, and were not taken of a corrupt cluster. */
+  /** The snapshots that have all their data, and were not taken of a corrupt cluster. */
   async snapshots(): Promise<readonly Snapshot[]> {
     const sizes = new Map((await this.store.list(this.#snapshotFolder)).map(({ name, size }) => [name, size]));
     const names = manifestsIn([...sizes.keys()]);
@@ -94,7 +95,7 @@ export class Shelf {
     });
   }
 
-  /** A manifest that the store refuses, as in an archive tier, is no base. An outage says nothing about it. */
+  /** Reads a manifest into the cache. One that the store refuses, as in an archive tier, is no base: returns that error. An outage says nothing, and throws. */
   async #read(name: string, size: number | undefined): Promise<Error | undefined> {
     const manifest = await tryManifest(name, this.store, size);
     if (manifest instanceof StoreError && manifest.code === 'Unreachable') throw manifest;
@@ -106,7 +107,7 @@ export class Shelf {
 
 const readsAtOnce = 8;
 
-/** Those at which the time of a run must stay exact. */
+/** The revisions at which the time of a run must stay exact: those of snapshots and invalidations. */
 export const revisionsOf = (snapshots: readonly Snapshot[], voids: readonly Void[]): readonly bigint[] =>
   [...snapshots.map(({ manifest }) => manifest.revision), ...voids.map(({ equalRevision }) => equalRevision)].map(
     BigInt,

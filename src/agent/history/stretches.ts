@@ -1,4 +1,4 @@
-// The unbroken stretches of a history, and the snapshots that a restore of each can begin with. Pure.
+// The continuous ranges of a history, and the snapshots that a restore of each can begin with. Pure.
 // Danger avoided: a restore puts the writes of one timeline on the snapshot of another one with the same cluster ID.
 import { milliseconds } from '../../values/time.ts';
 import type { Manifest } from '../protocol/task.ts';
@@ -13,7 +13,7 @@ export interface Snapshot {
   readonly manifest: Manifest;
 }
 
-/** What the store has. */
+/** All that the store has of a history: runs of segments, invalidations and snapshots. */
 export interface Listing {
   readonly runs: readonly Run[];
   readonly voids: readonly Void[];
@@ -23,6 +23,7 @@ export interface Listing {
   readonly now: number;
 }
 
+/** A snapshot from which a continuous range can be replayed. */
 export interface Base extends Snapshot {
   readonly revision: bigint;
   /** The index of the clock period in which the recorder reached this revision. */
@@ -31,14 +32,15 @@ export interface Base extends Snapshot {
   readonly from: number;
 }
 
+/** An unbroken sequence of recorded revisions, with its base snapshots. Fields call it `stretch`. */
 export interface Stretch extends PlacedBranch {
-  /** The oldest first. Without one, nothing of this stretch can be restored. */
+  /** The oldest first. Without one, nothing of this range can be restored. */
   readonly bases: readonly Base[];
   /** From the earliest to the latest time of its segments. A snapshot within these times is a base. */
   readonly times: Span;
 }
 
-/** The last one has the newest writes. */
+/** The continuous ranges in a listing, each with its bases. The last one has the newest writes. */
 export function stretchesOf(listing: Listing): readonly Stretch[] {
   const all = inTimelines(branchesOf(listing.runs, listing.voids), listing.now).map((branch) => ({
     ...branch,
@@ -51,7 +53,7 @@ export function stretchesOf(listing: Listing): readonly Stretch[] {
   });
 }
 
-/** The same stretches for a reader who can use only some of the snapshots. */
+/** The same ranges for a reader who can use only some of the snapshots. */
 export const withBases = (stretches: readonly Stretch[], isUsable: (base: Base) => boolean): readonly Stretch[] =>
   stretches.map((stretch) => ({ ...stretch, bases: stretch.bases.filter(isUsable) }));
 
@@ -61,10 +63,10 @@ export function firstTimeOf({ period, from, manifest }: Base, inPeriod: number):
   return period < inPeriod ? completedBefore(manifest) : Infinity;
 }
 
-/** The times of a manifest are rounded down to seconds, so the snapshot can have writes of up to a second later. */
+/** The latest time of a write in the snapshot. The times of a manifest are rounded down to seconds, so this is a second later. */
 export const completedBefore = ({ completionTime }: Manifest): number => milliseconds(completionTime) + 1000;
 
-/** Without those of a member that had other data than most voters. */
+/** The listed snapshots, without those of a member that had other data than most voters. */
 export const trustedSnapshots = ({ snapshots, voids }: Listing): readonly Snapshot[] =>
   snapshots.filter(({ manifest }) => !voids.some((each) => isOfVoid(manifest, each)));
 
@@ -81,7 +83,7 @@ const timesOf = (runs: readonly Run[]): Span => ({
 
 type WithoutBases = Omit<Stretch, 'bases'>;
 
-/** The times of a manifest have whole seconds. */
+/** Whether the snapshot began at or after this time, in whole seconds as a manifest has them. */
 const beganSince = ({ startTime }: Manifest, time: number): boolean =>
   milliseconds(startTime) >= Math.floor(time / 1000) * 1000;
 
@@ -90,7 +92,7 @@ const beganWithin = (manifest: Manifest, { part, times }: WithoutBases): boolean
   beganSince(manifest, Math.min(part.begin, times.from)) &&
   milliseconds(manifest.startTime) <= times.until;
 
-/** Only the time tells, because timelines of one cluster ID have the same revisions. Undefined: none has this time, or several do. */
+/** The timeline that a snapshot belongs to. Only the time tells: timelines of one cluster ID have the same revisions. Undefined if none or several fit. */
 function timelineOf(manifest: Manifest, all: readonly WithoutBases[]): Timeline | undefined {
   const possible = all.filter((stretch) => beganWithin(manifest, stretch));
   const start = milliseconds(manifest.startTime);
@@ -103,13 +105,13 @@ function onlyTimeline([first, ...others]: readonly WithoutBases[]): Timeline | u
   return others.every(({ timeline }) => timeline === first?.timeline) ? first?.timeline : undefined;
 }
 
-/** Revisions decide. Times only exclude. */
+/** The snapshot as a base of this range, or an empty list if it is none. Revisions decide. Times only exclude. */
 function baseOf(snapshot: Snapshot, stretch: WithoutBases): readonly Base[] {
   const { manifest } = snapshot;
   const { after, times, periods } = stretch;
   const revision = BigInt(manifest.revision);
   const completed = milliseconds(manifest.completionTime);
-  // A segment before this stretch can have a user or a lease of the same revision, which came after the snapshot.
+  // A segment before this range can have a user or a lease of the same revision, which came after the snapshot.
   const lacksNothing = revision > after || (revision === after && beganSince(manifest, times.from));
   if (!lacksNothing || !beganWithin(manifest, stretch) || completed > times.until) return [];
   const reaches = ({ end }: Run): boolean => end.last >= revision;

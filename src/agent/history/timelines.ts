@@ -7,10 +7,10 @@ import type { Span } from './names.ts';
 import { maxSegmentDistanceMs, splitWhere } from './runs.ts';
 import { contains, widen } from './spans.ts';
 
-/** Its times are those at which a recorder saw its first and its last revision. */
+/** A line of history in which a revision always has the same data. Its times are those at which a recorder saw its first and its last revision. */
 export interface Timeline extends Span {
   readonly clusterID: string;
-  /** That of its first part. A recorder chooses it later than all times that it knows of the timeline before, whatever its clock says. */
+  /** The `begin` of its first generation. A recorder chooses it later than all times that it knows of the timeline before, whatever its clock says. */
   readonly begin: number;
   readonly last: bigint;
 }
@@ -21,14 +21,14 @@ export interface PlacedBranch extends Branch {
   readonly periods: readonly ClockPeriod[];
 }
 
-/** Revisions decide, because they need no clock. */
+/** Orders branches by last revision, then by time. Revisions come first, because they need no clock. */
 export const byProgress = (a: Pick<Branch, 'last' | 'until'>, b: Pick<Branch, 'last' | 'until'>): number =>
   Number(a.last - b.last) || a.until - b.until;
 
-/** Of the timelines of one cluster ID, that with the highest value is the current one. */
+/** The latest time of a timeline. Of those of one cluster ID, that with the highest value is the current one. */
 export const recencyOf = ({ begin, until }: Timeline): number => Math.max(begin, until);
 
-/** The timeline that ends last comes last, and in each timeline the branch that reaches furthest. */
+/** Gives each branch its timeline. The timeline that ends last comes last, and in each timeline the branch that reaches furthest. */
 export function inTimelines(branches: readonly Branch[], now: number): readonly PlacedBranch[] {
   const clusters = [...Map.groupBy(branches, ({ part }) => part.clusterID).values()].map((ofCluster) => {
     const all = ofCluster.toSorted((a, b) => a.part.begin - b.part.begin || Number(a.after - b.after));
@@ -47,7 +47,7 @@ const beginsTimeline = (branch: Branch, previous: Branch, all: readonly Branch[]
   !(branch.cause === 'MemberDiverged' && branch.after >= previous.last) &&
   !all.some((other) => isDuplicate(branch, other));
 
-/** A stale recorder finds a divergence that its successor has found before, and then records the same writes for a while. */
+/** Whether `branch` only repeats `other`: a stale recorder finds a divergence that its successor has found before, and records the same writes for a while. */
 const isDuplicate = (branch: Branch, other: Branch): boolean =>
   other.part.cause === 'Diverged' &&
   other.part.begin < branch.part.begin &&

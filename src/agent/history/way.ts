@@ -1,5 +1,5 @@
-// The way to one moment of a history: a base, and the stretch behind it. Pure.
-// Danger avoided: a restore brings another moment than the one that was asked for, and nobody notices.
+// Plans a point-in-time recovery: a base snapshot, and the continuous range to replay on it. Pure.
+// Danger avoided: a restore brings another point in time than the one that was asked for, and nobody notices.
 import type { Span } from './names.ts';
 import { overviewOf } from './overview.ts';
 import { recoveryWindows } from './recovery-windows.ts';
@@ -28,12 +28,15 @@ export interface Nearest {
 export type NoWay =
   /** Before the history, in an interruption, or after the history. Without both sides, nothing can be restored. */
   | { readonly kind: 'Outside'; readonly before?: Nearest; readonly after?: Nearest }
-  /** The recorder was behind, or its clock was wrong. So only a revision can name a moment in this span. */
+  /** The recorder lagged, or its clock was wrong. So only a revision can name a point in this span. */
   | { readonly kind: 'Late'; readonly span: Span }
-  /** Several timelines have this moment. */
+  /** Several timelines have this target. */
   | { readonly kind: 'Unclear'; readonly timelines: readonly Timeline[] };
 
-/** `Newest` is the end of the last stretch with a base. A snapshot can be newer than that, and the cluster can be a new and empty one. */
+/**
+ * Chooses the base and range for a recovery target, or says why there are none. `Newest` is the end of the last range with a base. A snapshot can be newer than
+ * that, and the cluster can be a new and empty one.
+ */
 export function wayTo(all: readonly Stretch[], moment: Moment): Way | NoWay {
   if (moment.target === 'Newest') return toNewest(all);
   return moment.target === 'Time' ? toTime(all, moment.time) : toRevision(all, moment.revision);
@@ -52,7 +55,7 @@ function toNewest(all: readonly Stretch[]): Way | NoWay {
   return { kind: 'Way', base, stretch, moment: { target: 'Newest' } };
 }
 
-/** Whether the other stretch is possibly the one with the newest data. */
+/** Whether the other range is possibly the one with the newest data. */
 function isRival(other: Stretch, newest: Stretch): boolean {
   const theirs = other.timeline;
   const ours = newest.timeline;
@@ -63,10 +66,13 @@ function isRival(other: Stretch, newest: Stretch): boolean {
   return endedMeanwhile && (theirs.begin > ours.begin || theirs.last > ours.last);
 }
 
-/** Clocks that differ by more make `BackedUp` False. */
+/** The most that the timelines of a cluster and its successor can overlap. Clocks that differ by more make `BackedUp` False. */
 const maxHandoverMs = 30_000;
 
-/** After a restore in place, the new recorder can have a clock that is a little behind. The jump of revisions tells which cluster came later. */
+/**
+ * Whether `later` follows `earlier` despite a short overlap. After a restore in place, the new recorder can have a clock that is a little behind. The jump of
+ * revisions tells which cluster came later.
+ */
 const isSuccessor = (later: Timeline, earlier: Timeline): boolean =>
   earlier.from < later.from &&
   earlier.until < later.until &&
@@ -107,7 +113,7 @@ function toRevision(all: readonly Stretch[], revision: bigint): Way | NoWay {
   return { kind: 'Way', base, stretch, moment: { target: 'Revision', revision } };
 }
 
-/** The first and the last time and revision that each stretch can restore, the oldest first. */
+/** The first and the last time and revision that each range can restore, the oldest first. */
 export function edgesOf(all: readonly Stretch[]): Readonly<Record<'starts' | 'ends', readonly Nearest[]>> {
   const byStretch = [...Map.groupBy(recoveryWindows(all), ({ stretch }) => stretch)];
   const starts = byStretch.map(([{ bases, last }, windows]) => ({

@@ -18,7 +18,7 @@ export interface Change {
 }
 
 export class KeyRange {
-  /** As in a request of etcd. */
+  /** With `rangeEnd`: the range as in a request of etcd. */
   readonly key: Buffer;
   readonly rangeEnd: Buffer;
 
@@ -33,7 +33,7 @@ export class KeyRange {
     return this.key.compare(key) <= 0 && this.rangeEnd.compare(key) > 0;
   }
 
-  /** False: this message has no such key. That is ten times as fast as decoding it. */
+  /** A prefilter on an encoded message, ten times as fast as decoding it. False: it has no key of this range. */
   isPossiblyIn({ buffer, byteOffset, byteLength }: Uint8Array): boolean {
     return Buffer.from(buffer, byteOffset, byteLength).includes(this.key);
   }

@@ -14,7 +14,7 @@ import { listingWith, shelfOf, type KeysTools } from './own-history.ts';
 
 type Item = Changes['items'][number];
 
-/** The answer of an agent has 4,096 bytes. */
+/** How many changes are listed. The answer of an agent has 4,096 bytes. */
 const most = 25;
 
 export async function listChanges(task: ListChangesTask, tools: KeysTools): Promise<Answer> {
@@ -36,7 +36,7 @@ export async function listChanges(task: ListChangesTask, tools: KeysTools): Prom
 
 const latestOf = ({ time }: ListChangesTask): number => (time === undefined ? Infinity : milliseconds(time));
 
-/** A stretch ends where one of its timeline begins that reaches further, so no change is listed twice. */
+/** Splits a range into one for each hour. It ends where one of its timeline begins that reaches further, so no change is listed twice. */
 function hoursOf(stretch: Stretch, later: readonly Stretch[]): readonly Stretch[] {
   const last = later
     .filter(({ timeline }) => timeline === stretch.timeline)
@@ -52,7 +52,7 @@ function hoursOf(stretch: Stretch, later: readonly Stretch[]): readonly Stretch[
   });
 }
 
-/** The oldest first, and one more than the answer takes. */
+/** The last changes of the key in this range, the oldest first, and one more than the answer takes. */
 async function changesOf(shelf: Shelf, stretch: Stretch, task: ListChangesTask, tools: KeysTools) {
   const range = new KeyRange({ key: task.key });
   const counts = ({ time, revision }: Entry) => time <= latestOf(task) && revision <= (task.revision ?? Infinity);

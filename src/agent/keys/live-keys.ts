@@ -29,11 +29,11 @@ export async function endedLeases(call: Call, keys: readonly OldKey[]): Promise<
 }
 
 export interface Write extends OldKey {
-  /** That of the key when it was read. Zero: the key did not exist. */
+  /** The mod revision of the key when it was read. Zero: the key did not exist. */
   readonly modRevision: bigint;
 }
 
-/** All or none. False: a key has changed since it was read, or a lease has ended. */
+/** Writes all keys or none, in one transaction. False: a key has changed since it was read, or a lease has ended. */
 export async function writeKeys(call: Call, writes: readonly Write[]): Promise<boolean> {
   const compare = writes.map(({ key, modRevision }) => ({ target: Target.MOD, key, modRevision }));
   const success = writes.map(({ key, value, lease }) => ({ requestPut: { key, value, lease } }));
@@ -45,7 +45,10 @@ export async function writeKeys(call: Call, writes: readonly Write[]): Promise<b
   }
 }
 
-/** Etcd does not tell its `max-txn-ops` and `max-request-bytes`, and each member can have other ones than the spec. */
+/**
+ * Which request limit of etcd this error reports. Etcd does not tell its `max-txn-ops` and `max-request-bytes`, and each member can have other ones than the
+ * spec.
+ */
 export function limitIn(error: unknown): 'keys' | 'bytes' | undefined {
   const { message } = etcdError('write', error);
   if (message.endsWith('too many operations in txn request')) return 'keys';

@@ -1,4 +1,4 @@
-// The keys of the moment, and which of them somebody has touched since the preview. In a file, because a prefix can be larger than the memory.
+// The keys at the recovery target, and which of them were modified since the preview. In a SQLite file, because a prefix can be larger than the memory.
 import { DatabaseSync, type SQLOutputValue, type StatementSync } from 'node:sqlite';
 import type { Change, Value } from './key-range.ts';
 
@@ -15,7 +15,7 @@ export class OldKeys implements Disposable {
   readonly #database: DatabaseSync;
   readonly #ask: Readonly<Record<keyof typeof questions, StatementSync>>;
 
-  /** The file ends with the Pod, so it needs no journal. */
+  /** Creates the database. The file ends with the Pod, so it needs no journal. */
   constructor(path: string) {
     this.#database = new DatabaseSync(path, { readBigInts: true });
     this.#database.exec(`
@@ -66,7 +66,7 @@ export class OldKeys implements Disposable {
   }
 }
 
-/** SQLite compares bytes as etcd does, and each text is less than all bytes. */
+/** The SQL of the store. SQLite compares bytes as etcd does, and each text is less than all bytes. */
 const questions = {
   put: 'INSERT OR REPLACE INTO keys VALUES (?, ?, ?)',
   remove: 'DELETE FROM keys WHERE key = ?',
@@ -75,7 +75,7 @@ const questions = {
   isTouched: 'SELECT 1 FROM touched WHERE key = ?',
 };
 
-/** An empty value can come back as NULL. */
+/** The bytes of a BLOB column. An empty value can come back as NULL. */
 const bytesIn = (stored: SQLOutputValue | undefined): Uint8Array =>
   stored instanceof Uint8Array ? stored : new Uint8Array();
 

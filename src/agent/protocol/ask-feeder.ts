@@ -1,4 +1,4 @@
-// How the operator asks the feeder, and gives it orders.
+// The operator's client for the feeder: reads its state, and sends it orders.
 import { EtcdError } from '../../errors.ts';
 import { boundedText } from '../../etcd/bounded-text.ts';
 import type { AddressedOrder, FeederState } from './feed-task.ts';
@@ -6,7 +6,7 @@ import { securedRequest, type FeederAt } from './secured.ts';
 
 export type { FeederAt };
 
-/** Both throw an EtcdError with the code Unavailable. An order has possibly arrived all the same. */
+/** Reads a feeder's state, or sends it an order. Both throw an EtcdError with the code Unavailable. An order has possibly arrived all the same. */
 export interface Feeders {
   state(at: FeederAt): Promise<FeederState>;
   order(at: FeederAt, order: AddressedOrder): Promise<FeederState>;

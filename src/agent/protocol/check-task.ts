@@ -2,7 +2,7 @@
 
 export interface CheckTask {
   readonly kind: 'Check';
-  /** Of the EtcdOperation. */
+  /** The UID of the EtcdOperation. */
   readonly uid: string;
   /** In hexadecimal. The agent writes to no other cluster. */
   readonly clusterID: string;
@@ -25,13 +25,13 @@ export interface Voter {
 
 export interface Figures {
   readonly acknowledged: number;
-  /** Also those that no member was there for. Such a write is possibly stored, and never counts as lost. */
+  /** Writes without an acknowledgement, also those for which no member was available. Such a write is possibly stored, and never counts as lost. */
   readonly unanswered: number;
   readonly writesPerSecond: number;
-  /** From when a write was due until its answer. */
+  /** Latency, from when a write was due until its response. */
   readonly p50: number;
   readonly p99: number;
-  /** How much longer than the time between two writes no write was acknowledged. */
+  /** The longest time without an acknowledged write, minus the interval between two writes. */
   readonly longestGap: number;
   /** How late the agent itself has sent writes. */
   readonly late: { readonly p99: number; readonly most: number };
@@ -47,7 +47,7 @@ export interface Measured extends Figures {
 
 export interface Disk {
   readonly name: string;
-  /** The upper end of a bucket of etcd's histogram. Absent if the member has not answered. */
+  /** The upper bound of a bucket of etcd's histogram. Absent if the member has not answered. */
   readonly fsyncP99?: number;
   readonly commitP99?: number;
 }

@@ -1,9 +1,9 @@
-// What the operator asks of the feeder of a copy, and what the feeder answers. The feeder runs until its Pod is stopped. It ends by itself for
-// no trouble, and names the trouble in its state. Times are RFC 3339, revisions and terms are decimal digits, IDs are hexadecimal.
+// The protocol between the operator and the feeder, the replication agent of a standby. The feeder runs until its Pod is stopped. It never exits on an error,
+// and reports it in its state. Times are RFC 3339, revisions and terms are decimal digits, IDs are hexadecimal.
 import type { RestoredVolume } from './task.ts';
 import type { Space } from '../../etcd/copy-space.ts';
 
-/** For the operator and the restore Pods. Both sides know each other by the key. */
+/** The port on which the feeder serves the operator and the restore Pods. Both sides authenticate with a pre-shared key. */
 export const feederPort = 2390;
 
 /** The folders of the Pod. A Secret that is missing must not keep the Pod from starting: the feeder names it, and reads it when it comes. */
@@ -16,15 +16,15 @@ export const feederFolders = {
   sourceTLS: '/run/etcd-operator/source-tls',
   /** The certificate of the votes, as server and as client: tls.crt, tls.key and ca.crt. Only read if the peer URLs have https. */
   peer: '/run/etcd-operator/peer',
-  /** Writable, for one snapshot and the writes that the copy does not have yet. A restart needs nothing of it. */
+  /** Writable, for one snapshot and the writes that the standby does not have yet. A restart needs nothing of it. */
   work: '/run/etcd-operator/work',
 } as const;
 
-/** A long random text. */
+/** The name of the file with the pre-shared key, a long random text. */
 export const feederKeyFile = 'key';
 export const sourcePasswordFile = 'password';
 
-/** Nothing here changes when the copy begins again: orders name the members. */
+/** The task of a feeder. Nothing here changes when the standby starts over from a new base: orders name the members. */
 export interface FeedTask {
   readonly kind: 'Feed';
   /** Higher than that of each earlier feeder of this EtcdCluster. */
@@ -48,7 +48,7 @@ export interface FetchBaseTask extends RestoredVolume {
   readonly kind: 'FetchBase';
   /** The name of the feeder's Service, which has `feederPort`. */
   readonly host: string;
-  /** `Base.id`. A feeder that has another base, or none, answers SnapshotNotFound. Make it a part of the cluster token: bases then never mix. */
+  /** `StandbyBase.id`. A feeder that has another base, or none, answers SnapshotNotFound. Make it a part of the cluster token: bases then never mix. */
   readonly base: string;
   /** As in the task Fetch. */
   readonly version: string;
@@ -56,16 +56,16 @@ export interface FetchBaseTask extends RestoredVolume {
   readonly acceptsAuth: boolean;
 }
 
-/** What the operator has last seen of the source. A source with another ID, or with less, is possibly not the one that the copy is of. */
+/** The source's cluster ID, revision and term as last seen. A source with another ID, or with lower values, is possibly not the one that was replicated. */
 export interface Origin {
   readonly clusterID: string;
   readonly revision: string;
   readonly term: string;
 }
 
-/** The members that were restored from one base. Send it when all of them have their data. */
+/** The standby members to replicate to, all restored from one base. Send it when all of them have their data. */
 export interface FedCopy {
-  /** `Base.id`. */
+  /** `StandbyBase.id`. */
   readonly base: string;
   readonly origin: Origin;
   readonly members: readonly {
@@ -85,17 +85,17 @@ export interface FedCopy {
 }
 
 interface OfSwitch {
-  /** Identifies the attempt: no two switches of a copy have the same text. The fence is bound to it. */
+  /** Identifies the attempt: no two switches of a standby have the same text. The fence is bound to it. */
   readonly operation: string;
-  /** The cluster ID of the copy. */
+  /** The cluster ID of the standby. */
   readonly clusterID: string;
-  /** So a new feeder needs no other order first. */
+  /** Included so that a new feeder needs no other order first. */
   readonly copy: FedCopy;
-  /** `answering` before the fence. A new feeder finds the source only there once its Service has dropped the members, or leads to the copy. */
+  /** `answering` before the fence. A new feeder finds the source only there once its Service has dropped the members, or leads to the standby. */
   readonly answered?: readonly Pick<Answering, 'address' | 'url'>[];
 }
 
-/** Each order can be repeated. A new feeder does nothing but look at the source until it gets one. */
+/** A command of the operator to the feeder. Each is idempotent. A new feeder only polls the source until it gets one. */
 export type Order =
   /** Takes a base, unless the feeder has or feeds one other than `instead`. With `origin`, only of a source that continues it. */
   | { readonly kind: 'Begin'; readonly instead?: string; readonly origin?: Origin }
@@ -110,34 +110,34 @@ export type Order =
   | { readonly kind: 'EndFence'; readonly clusterID: string; readonly alarms: readonly string[] };
 
 /**
- * `run` and `stateTime`: from the state that led to the order. So an order that is late does nothing at a later feeder, and the time on its way
- * counts for its expiry. Earlier releases send no time.
+ * An order with the `run` and `stateTime` of the state that led to it. So a late order does nothing at a later feeder, and its time in transit counts for its
+ * expiry. Earlier releases send no time.
  */
 export type AddressedOrder = Order & { readonly run: string; readonly stateTime?: string };
 
-/** The answer to the question and to each order. An order of a switch is answered when it is done, or after 2 s. */
+/** The feeder's response to a state request and to each order. An order of a switch is answered when it is done, or after 2 s. */
 export interface FeederState {
   /** As in the task. */
   readonly number: number;
-  /** Another one after each start of the process. */
+  /** Identifies the process: it changes with each start. */
   readonly run: string;
   /** By the clock of the feeder, as all times here. */
   readonly time: string;
   /** Only in the answer to an order that had no effect. */
   readonly refused?: 'OtherRun' | 'OldBase' | 'TakenBack' | 'TakingOver' | 'Fenced';
-  /** From the last look that had an answer. There is a look each second. */
+  /** From the last poll that had an answer. The source is polled each second. */
   readonly source?: SourceState;
   /** Who answers now with the cluster ID of the source, behind its URLs and those of its members. Absent until an order has said which source is meant. */
   readonly answering?: readonly Answering[];
   /** After Begin, until the members follow. */
   readonly base?: Base | { readonly progressPercent: number };
-  /** After an order with a copy. */
+  /** Present after an order with `copy`. */
   readonly copy?: CopyState;
-  /** The feeder feeds nothing. */
+  /** Why replication has stopped. */
   readonly halt?: { readonly cause: BeginAgain | AskPerson; readonly message: string };
-  /** The feeder tries again by itself. */
+  /** An error that the feeder retries by itself. */
   readonly trouble?: { readonly cause: FeedTrouble; readonly message: string };
-  /** The last one that this run has had an order for. */
+  /** The last switch that this run has had an order for. */
   readonly switch?: SwitchState;
 }
 
@@ -156,14 +156,14 @@ export interface SourceState extends Origin {
   readonly skipsRightsBehindFence?: true;
   /** All URLs have http, and the feeder sends a password. */
   readonly isPasswordPlain?: true;
-  /** Those that belong to no fence. */
+  /** The alarms that belong to no fence. */
   readonly alarms: readonly ('NoSpace' | 'Corrupt')[];
   /** The IDs in all alarms CORRUPT, also in those of fences. Absent in earlier releases. */
   readonly corruptAlarms?: readonly string[];
   /** The cluster IDs in the roles of fences. */
   readonly fencedFor: readonly string[];
   readonly members: readonly { readonly id: string; readonly name: string; readonly clientURLs: readonly string[] }[];
-  /** Absent until the feeder has looked, which it does when the members follow. */
+  /** Absent until the feeder has checked, which it does when the members follow. */
   readonly findings?: readonly Finding[];
 }
 
@@ -173,6 +173,7 @@ export interface Finding {
   readonly message: string;
 }
 
+/** An address at which a member of the source answers. */
 export interface Answering {
   /** An IP address. */
   readonly address: string;
@@ -180,6 +181,7 @@ export interface Answering {
   readonly memberID: string;
 }
 
+/** The snapshot of the source from which the standby members are restored. */
 export interface Base {
   /** 16 hexadecimal digits. Each snapshot has another one. */
   readonly id: string;
@@ -191,7 +193,7 @@ export interface Base {
 }
 
 export interface CopyState {
-  /** `Base.id`. */
+  /** `StandbyBase.id`. */
   readonly base: string;
   /** Absent until a member has answered. */
   readonly clusterID?: string;
@@ -204,24 +206,24 @@ export interface CopyState {
   }[];
   /** Why the last attempt to defragment the members has failed. */
   readonly defragmentationFailure?: string;
-  /** All members have applied it. Absent until they follow, and were compared. */
+  /** The revision that all members have applied. Absent until they follow, and were compared. */
   readonly revision?: string;
-  /** The copy has all writes that the source had acknowledged before. It is behind by `time` minus this. */
+  /** The standby has all writes that the source had acknowledged before this time. Its lag is `time` minus this. */
   readonly completeTime?: string;
   /** When all members last had the hash of the source. */
   readonly compared?: { readonly revision: string; readonly time: string };
-  /** The members have the users, roles and passwords that the source had at the last look. */
+  /** The members have the users, roles and passwords that the source had at the last poll. */
   readonly hasUsers: boolean;
 }
 
-/** A new base helps. */
+/** Why replication has halted, where a new base snapshot fixes it. */
 export type BeginAgain =
   | 'Compacted' // the source has forgotten revisions that the copy does not have
   | 'RevisionSkipped' // the source has left out a revision
   | 'CopyDiffers' // the members differ from each other, or a write has led to another revision than at the source
   | 'PasswordChanged'; // only a base brings it to members with etcd 3.4, or to members that refuse the feeder's new one
 
-/** The copy is possibly the last one of its data. The feeder goes on when the source continues the copy again. */
+/** Why replication has halted, where a person must decide: the standby possibly has the last copy of its data. It resumes if the source continues that data. */
 export type AskPerson = 'OtherCluster' | 'LowerRevision' | 'LowerTerm' | 'OtherHistory'; // at the same revision, the source has other data than all members
 
 export type FeedTrouble =
@@ -245,7 +247,7 @@ export type FeedTrouble =
   | 'PermissionDenied' // the user in the certificate lacks the role root
   | 'UsersUnchecked' // users have changed while the source checked no rights
   | 'SourceRefused' // any other answer
-  // The copy
+  // The standby
   | 'MembersUnreachable'
   | 'CopyNeedsTLS' // the source has turned authentication on, and the members have no https
   | 'DiskFull'; // of the feeder
@@ -254,7 +256,7 @@ export interface SwitchState {
   readonly operation: string;
   /** After Failed, the source can be fenced: only TakeBack ends that. */
   readonly phase: 'Fencing' | 'Equal' | 'Failed' | 'TakingOver' | 'TakenOver' | 'TakingBack' | 'TakenBack';
-  /** From Equal on: the last revision of the source that the copy has. A higher one in `source` was written there later. */
+  /** From Equal on: the last revision of the source that the standby has. A higher one in `source` was written there later. */
   readonly revision?: string;
   /** With Failed. With TakenOver: why the feeder cannot keep the fence. In other phases: why the last attempt has failed. */
   readonly failure?: { readonly cause: SwitchFailure; readonly message: string };

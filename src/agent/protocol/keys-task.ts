@@ -3,16 +3,16 @@ import type { Destination } from '../../crd/schema/destination.ts';
 import type { RecordTask } from './record-task.ts';
 import type { Target } from './replay-task.ts';
 
-/** Only the histories of these cluster IDs count: another EtcdCluster can have had the same name. */
+/** The fields of all tasks that read a history. Only the histories of these cluster IDs count: another EtcdCluster can have had the same name. */
 export interface OfHistory extends Pick<RecordTask, 'cluster' | 'earlierIDs'> {
   readonly destination: Destination;
-  /** When somebody asked. */
+  /** When the operation was requested. */
   readonly askedTime: string;
   /** How long the recorder usually needs to store a write, in milliseconds. */
   readonly delayMs: number;
 }
 
-/** Compares the keys of a moment with those of the running cluster. */
+/** Compares the keys at a point in time with those of the running cluster, and writes them back if `previewRevision` is set. */
 export interface RestoreKeysTask extends OfHistory, Pick<RecordTask, 'endpoints'> {
   readonly kind: 'RestoreKeys';
   readonly keys: { readonly prefix: string } | { readonly key: string };
@@ -24,7 +24,7 @@ export interface RestoreKeysTask extends OfHistory, Pick<RecordTask, 'endpoints'
   readonly shunned: readonly string[];
   /** The database quota of the members, in bytes. */
   readonly quota: number;
-  /** For the base and the keys of the moment. Its parent is an empty volume. */
+  /** The work folder for the base and the keys at the recovery target. Its parent is an empty volume. */
   readonly folder: string;
 }
 

@@ -4,7 +4,7 @@ import type { Destination } from '../../crd/schema/destination.ts';
 import type { Manifest, SnapshotTask } from './task.ts';
 
 export interface Names {
-  /** All names of this snapshot begin with this, also those of earlier tries. */
+  /** The prefix of all names of this snapshot, also those of earlier attempts. */
   readonly own: string;
   readonly data: string;
   readonly manifest: string;
@@ -18,20 +18,20 @@ export function namesOf(task: SnapshotTask): Names {
   return { own, data: `${name}${endings.join('')}`, manifest: `${name}${manifestEnding}` };
 }
 
-/** The beginning of all names of a cluster. */
+/** The prefix of all object names of a cluster. */
 export const folderOf = ({ prefix }: Destination, { namespace, name }: Omit<Manifest['cluster'], 'id'>): string =>
   [...(prefix === undefined ? [] : [prefix]), namespace, name, ''].join('/');
 
 export const isManifest = (name: string): boolean => name.endsWith(manifestEnding);
 
-/** The beginning of all names of the snapshot with this manifest. Undefined if the name is not one of ours. */
+/** The prefix of all object names of the snapshot with this manifest. Undefined if the name is not one of ours. */
 export const ownNames = (manifest: string): string | undefined =>
   /^(.+\/[^/_]+_[0-9a-f]{8}_)\d{8}T\d{6}Z\.json$/.exec(manifest)?.[1];
 
 /** The 8 digits of the EtcdSnapshot's UID in the name of a manifest. */
 export const snapshotID = (manifest: string): string | undefined => ownNames(manifest)?.slice(-9, -1);
 
-/** Nothing chooses a snapshot with this name by itself. People can still restore the snapshot by this name. */
+/** The name that a manifest gets when its restore test fails. Nothing chooses such a snapshot automatically, but people can restore it by this name. */
 export const rejectedName = (manifest: string): string => manifest.replace(/\.json$/, `.rejected${manifestEnding}`);
 
 /** The manifests among these names, the newest first. A store that refuses deletions has both names of a rejected one. */
@@ -50,7 +50,7 @@ export function dataNames(manifest: string): readonly string[] {
   return ['.db', '.db.zst'].flatMap((ending) => [`${name}${ending}`, `${name}${ending}${encryptedEnding}`]);
 }
 
-/** The data is beside its manifest, also after somebody has copied both to another place. */
+/** The name of a snapshot's data object. It is beside the manifest, also after somebody has copied both to another place. */
 export const dataOf = (manifestName: string, { object }: Manifest): string =>
   `${manifestName.slice(0, endOfFolder(manifestName))}${object.name.slice(endOfFolder(object.name))}`;
 

@@ -1,9 +1,9 @@
-// What the operator asks of the recorder, and what the recorder says about the history. The recorder runs until its Pod is stopped. It ends
-// by itself for no trouble, but names the trouble in its next line. Times are RFC 3339, revisions are decimal digits, IDs are hexadecimal.
+// The protocol between the operator and the recorder, the continuous backup agent. The recorder runs until its Pod is stopped. It never exits on an error, but
+// reports it in its next log line. Times are RFC 3339, revisions are decimal digits, IDs are hexadecimal.
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { Successor } from '../../crd/helpers/replacement.ts';
 
-/** Nothing here changes when members come and go. */
+/** The task of a recorder. Nothing here changes when members come and go. */
 export interface RecordTask {
   readonly kind: 'Record';
   readonly cluster: {
@@ -23,8 +23,8 @@ export interface RecordTask {
   /** Public keys of age. Empty: no encryption. */
   readonly recipients: readonly string[];
   /**
-   * A long random text that is never in the store: the UID of the EtcdCluster. Without it, the digest in the name of a segment confirms no
-   * guess of a value. With another one, a new part begins.
+   * A long random text that is never in the store: the UID of the EtcdCluster. Without it, the digest in the name of a segment confirms no guess of a value.
+   * With another one, a new timeline begins.
    */
   readonly salt: string;
   readonly intervalMs: number;
@@ -55,25 +55,25 @@ export interface HistoryState {
   readonly until?: string;
   /** The store has all writes that were acknowledged before. The delay is `time` minus this. Absent until the recorder has read the store. */
   readonly completeTime?: string;
-  /** The last one in the store. */
+  /** The last revision in the store. */
   readonly revision?: string;
   /** The newest 16, the oldest first. The last one has no `until` while the recorder waits for a base. */
   readonly interruptions: readonly Interruption[];
-  /** The newest 16. The recorder was more than 5 s behind, or its clock was wrong. So a restore to a moment in such a span needs a revision. */
+  /** The newest 16 spans in which the recorder lagged by more than 5 s, or its clock was wrong. A restore to a point in such a span needs a revision. */
   readonly late: readonly { readonly from: string; readonly until: string }[];
   /** The newest 16 spans that only a newer minor version of etcd can restore, such as `3.6`. Absent without a downgrade. */
   readonly newerVersions?: readonly { readonly from: string; readonly until: string; readonly version: string }[];
   /** Which snapshots of the cluster's folder have their data. Absent from a recorder of an earlier release. */
   readonly storedSnapshots?: StoredSnapshots;
-  /** Of all segments. */
+  /** The total size of all segments. */
   readonly bytes: number;
   /** The name of the manifest of the snapshot where `from` begins, or began in the last hour. No retention is allowed to delete it, and older bases are not needed. */
   readonly oldestBase?: string;
-  /** The base of the newest moment. Absent while the newest writes have none. */
+  /** The base for a restore to the latest point. Absent while the newest writes have none. */
   readonly newestBase?: {
     readonly manifest: string;
     readonly time: string;
-    /** What a restore of the newest moment has to replay. `bytes`: compressed. */
+    /** What a restore to the latest point has to replay. `bytes`: compressed. */
     readonly transactions: number;
     readonly bytes: number;
   };
@@ -91,8 +91,9 @@ export interface StoredSnapshots {
   readonly ids: readonly string[];
 }
 
+/** A gap in the history, to which no restore is possible. */
 export interface Interruption {
-  /** The nearest moments that can be restored. */
+  /** The nearest points in time that can be restored. */
   readonly from: string;
   readonly until?: string;
   readonly cause: Cause;

@@ -1,4 +1,4 @@
-// What the operator asks of a restore to a moment, and what it hears back. Times are RFC 3339, revisions are decimal digits.
+// The task and result of a point-in-time recovery. Times are RFC 3339, revisions are decimal digits.
 import type { Destination } from '../../crd/schema/destination.ts';
 import type { RestoredVolume } from './task.ts';
 
@@ -7,21 +7,21 @@ export type Target =
   | { readonly target: 'Time'; readonly time: string }
   | { readonly target: 'Revision'; readonly revision: string };
 
-/** A part of the task Fetch. Its `manifest` or `cluster` then names the history, and the agent chooses the base. */
+/** Makes a Fetch task a point-in-time recovery. Its `manifest` or `cluster` then names the history, and the agent chooses the base. */
 export type Replay = Target & {
   /** A folder for the etcd that replays, on the volume of the member. */
   readonly copy: string;
   /** The manifest only shows the folder. Otherwise the history must be that of the etcd cluster in the manifest. */
   readonly ofAnyCluster?: true;
-  /** Nobody is there to decide. So the restore brings what it can, at least a snapshot, and the answer has a warning. */
+  /** For an unattended restore: it brings what it can, at least a snapshot, and the answer has a warning. */
   readonly orLess?: true;
-  /** When somebody asked to replace data. A later moment is a mistake, and must not replace the data when it has come. */
+  /** When replacing the data was requested. A later recovery target is a mistake, and must not replace the data when its time has come. */
   readonly askedTime?: string;
   /** With the target Newest: a trial, whose result nobody gets. It replays at least this long a time, if the history has that much. */
   readonly trialMs?: number;
 };
 
-/** Between the commands `prepareCommand` and `restoreCommand`: replaces the download by the data of the moment. */
+/** Between the commands `prepareCommand` and `restoreCommand`: replaces the download by the data at the recovery target. */
 export interface ReplayTask extends RestoredVolume {
   readonly kind: 'Replay';
   readonly destination: Destination;
@@ -31,7 +31,7 @@ export interface ReplayTask extends RestoredVolume {
   readonly acceptsAuth: boolean;
 }
 
-/** What a restore of a moment or of a plain file has brought. */
+/** The revision and time that a point-in-time recovery, or the restore of a plain file, has reached. */
 export interface Reached {
   readonly revision: string;
   /** Absent for a plain file. */

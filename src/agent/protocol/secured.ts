@@ -11,16 +11,16 @@ export interface FeederAt {
   readonly key: string;
 }
 
-/** With TLS 1.3, a client would also accept a server that shows a certificate instead. */
+/** Allows only a pre-shared key. With TLS 1.3, a client would also accept a server that shows a certificate instead. */
 const onlyWithKey = { ciphers: 'ECDHE-PSK-CHACHA20-POLY1305', maxVersion: 'TLSv1.2' } as const;
 
 const pskOf = (key: string): Buffer => createHash('sha256').update(key).digest();
 
-/** `key` is asked for each connection. Without one, nobody gets in. */
+/** An HTTPS server that requires the pre-shared key. `key` is called for each connection. While it is empty, nobody gets in. */
 export const securedServer = (key: () => string, listener: RequestListener): Server =>
   createServer({ ...onlyWithKey, pskCallback: () => (key() === '' ? null : pskOf(key())) }, listener);
 
-/** With a body, it is a POST. */
+/** Sends a request to the feeder over TLS with the pre-shared key: a POST with a body, else a GET. */
 export function securedRequest(at: FeederAt, path: string, signal: AbortSignal, body?: string) {
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
   const secured = {

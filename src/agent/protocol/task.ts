@@ -8,10 +8,10 @@ import type { KeysTask } from './keys-task.ts';
 import type { Reached, Replay, ReplayTask } from './replay-task.ts';
 import type { FeedTask, FetchBaseTask } from './feed-task.ts';
 
-/** The variable with the task. */
+/** The environment variable that has the task as JSON. */
 export const taskVariable = 'ETCD_OPERATOR_TASK';
 
-/** The container that answers. */
+/** The name of the container whose termination message is the answer. */
 export const agentContainer = 'agent';
 
 /** Folders with the keys of the Secrets as files. Empty or absent: the agent uses its cloud identity, and public CAs. */
@@ -114,7 +114,7 @@ export interface CompareTask {
   readonly peerURL: string;
 }
 
-/** Turns off what would stop the new cluster, and then makes the restored data the data of the member, in one moment. */
+/** Turns off what would stop the new cluster, and then atomically makes the restored data the data of the member. */
 export interface FinishTask extends RestoredVolume {
   readonly kind: 'Finish';
   /** A copy of an old member, which is no longer needed. */
@@ -134,7 +134,7 @@ export interface CopyTask extends RestoredVolume {
   readonly copy: string;
 }
 
-/** Saves a snapshot of the copy, which runs in the same Pod. The command in src/etcd/restore.ts follows, and then Finish. */
+/** Saves a snapshot of the cloned member, which runs in the same Pod. The command in src/etcd/restore.ts follows, and then Finish. */
 export interface SaveTask extends RestoredVolume {
   readonly kind: 'Save';
   /** As in the task `Copy`. */
@@ -177,7 +177,7 @@ interface ObjectName {
   readonly name: string;
 }
 
-/** At most 4 KiB as JSON: the kubelet cuts off longer termination messages. */
+/** The result of a task. At most 4 KiB as JSON: the kubelet cuts off longer termination messages. */
 export type Answer =
   | {
       readonly ok: true;
@@ -196,13 +196,13 @@ export type Answer =
     }
   | { readonly ok: false; readonly reason: FailureReason; readonly message: string };
 
-/** Of two logs, the one with the higher last term has more. With the same term, it is the one with the higher last index. */
+/** The last entry of a raft log. Of two logs, the one with the higher term is more up to date. With the same term, it is the one with the higher index. */
 export interface LastEntry {
   readonly term: number;
   readonly index: number;
 }
 
-/** Each has a row in the table of reasons. */
+/** Why a task has failed. Each has a row in the table of reasons. */
 export type FailureReason =
   | 'StoreUnreachable'
   | 'StoreRefused'

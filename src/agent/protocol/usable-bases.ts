@@ -9,7 +9,7 @@ import type { KeyChange, KeySet } from '../history/names.ts';
 
 type Written = Pick<Manifest, 'storageVersion' | 'etcdVersion'>;
 
-/** The oldest minor version of etcd that reads this snapshot is that of this version. */
+/** The etcd version of a snapshot's data. Its minor version is the oldest that can read the snapshot. */
 export const writtenBy = ({ storageVersion, etcdVersion }: Written): string => storageVersion ?? etcdVersion;
 
 export function isReadableBy(manifest: Written, version: string): boolean {
@@ -19,21 +19,25 @@ export function isReadableBy(manifest: Written, version: string): boolean {
   return compareVersions({ ...writer, patch: 0 }, { ...reader, patch: 0 }) <= 0;
 }
 
+/** The sorted fingerprints of these public keys of age. */
 export const keySetOf = (recipients: readonly string[]): KeySet =>
   recipients.map((each) => createHash('sha256').update(shorten(each)).digest('hex').slice(0, 8)).sort();
 
-/** What a restore of this cluster has to open a snapshot with. */
+/** The encryption keys and the etcd version that a restore of this cluster has for opening a snapshot. */
 export interface Abilities {
   /** The oldest first. The last one has the current keys. */
   readonly keyChanges: readonly KeyChange[];
-  /** Of etcd. Undefined: any. */
+  /** The version of etcd. Undefined: any. */
   readonly version: string | undefined;
 }
 
 export const isUsable = (manifest: Manifest, { keyChanges, version }: Abilities): boolean =>
   hasKeysOfHistory(manifest, keyChanges) && (version === undefined || isReadableBy(manifest, version));
 
-/** Each key of one set must open the snapshot, because a user has any one of them. A set that was replaced before the snapshot does not count. */
+/**
+ * Whether the history's keys decrypt the snapshot. Each key of one set must, because a user has any one of them. A set that was replaced before the snapshot
+ * does not count.
+ */
 function hasKeysOfHistory(manifest: Manifest, changes: readonly KeyChange[]): boolean {
   const own = keySetOf(manifest.object.recipients);
   const began = milliseconds(manifest.startTime);
@@ -44,6 +48,6 @@ function hasKeysOfHistory(manifest: Manifest, changes: readonly KeyChange[]): bo
   );
 }
 
-/** Such a base has the keys that the history had then. Recorders of earlier releases did not write those down. */
+/** Whether the operator took this snapshot as a base. It then has the keys that the history had, which recorders of earlier releases did not write down. */
 const isTakenByOperator = ({ snapshot, cluster }: Manifest): boolean =>
   snapshot.name.replace(/[\da-f]{7}$/, '') === `${cluster.name}-base-`;

@@ -4,7 +4,7 @@ import type { Manifest, SnapshotTask } from './task.ts';
 
 type How = Pick<SnapshotTask, 'compression' | 'recipients' | 'verify'>;
 
-/** The spec can change while an agent works. */
+/** Whether a stored snapshot has the requested compression, encryption and verification. The spec can change while an agent works. */
 export const isWanted = ({ object, verified, hashKV }: Manifest, { compression, recipients, verify }: How): boolean =>
   object.compression === compression &&
   same(object.recipients, recipients.map(shorten)) &&
@@ -12,7 +12,7 @@ export const isWanted = ({ object, verified, hashKV }: Manifest, { compression, 
   // A restore is compared by this hash.
   (verify !== 'Restore' || hashKV !== undefined);
 
-/** Keys that resist quantum computers have 2,000 characters, and an answer has room for 4,096. The beginning names the key. */
+/** Truncates a long public key to its beginning, which identifies it. Post-quantum keys have 2,000 characters, and an answer has room for 4,096. */
 export const shorten = (recipient: string): string =>
   recipient.length > 80 ? `${recipient.slice(0, 40)}…` : recipient;
 
@@ -24,17 +24,20 @@ interface History {
 }
 
 /**
- * A lost cluster is often created again first, but empty. Its snapshot is then the newest one, and has nothing. A cluster that has continued with
- * older data has more revisions than that data. `all`: the newest first. Undefined: the newest one is the right one.
+ * Finds an older snapshot of another etcd cluster with a higher revision than the newest. The list has the newest first. Undefined: the newest one is the right
+ * one. A lost cluster is often created again first, but empty. Its snapshot is then the newest one, and has nothing. A cluster that has continued with older
+ * data has more revisions than that data.
  */
 export const withMoreHistory = <T extends History>([newest, ...older]: readonly T[]): T | undefined =>
   newest &&
   older.find((each) => each.clusterID !== newest.clusterID && BigInt(each.revision) > BigInt(newest.revision));
 
-/** `contains`: what comes back with the data. With `ignoreAlarms`, that can be data of a member that other members did not have. */
+/** Whether a snapshot was taken under the alarm CORRUPT. With `ignoreAlarms`, it can have data of a member that other members did not have. */
 export const isCorrupt = (contains: readonly string[] | undefined): boolean => contains?.includes('Corrupt') === true;
 
-/** Each key opens the snapshot alone, so the weakest one counts. The command `age` refuses to write such a file, but reads it. */
+/**
+ * A warning if post-quantum and classic keys are mixed: each opens the snapshot alone, so the weakest counts. `age` refuses to write such a file, but reads it.
+ */
 export const mixedRecipients = (recipients: readonly string[]): string | undefined =>
   new Set(recipients.map((recipient) => /^age1(tag)?pq1/.test(recipient))).size > 1
     ? 'The snapshot does not resist quantum computers: `encryption.recipients` also has a classic key.'

@@ -1,5 +1,5 @@
-// Which history a restore follows, from which snapshot, and why it refuses a moment. The status has room for about 140 characters. Pure.
-// Danger avoided: a restore brings another moment or another history than the one that was asked for, and nobody notices.
+// Chooses the history and snapshot for a point-in-time recovery, or says why it refuses the target. The status has room for about 140 characters. Pure.
+// Danger avoided: a restore brings another point in time or another history than the one that was asked for, and nobody notices.
 import { clockSlackMs, milliseconds, rfc3339, whyNoTime } from '../../values/time.ts';
 import { Failure } from '../failure.ts';
 import {
@@ -21,11 +21,11 @@ export interface Choice {
   readonly warning?: string;
 }
 
-/** `named`: the snapshot that the restore names. Throws a Failure. */
+/** Chooses the snapshot and what to replay on it. `named`: the snapshot that the restore names. Throws an `AgentError`. */
 export const choose = (listing: Listing, replay: Replay, named?: Snapshot): Choice =>
   replay.trialMs === undefined ? forRestore(listing, replay, named) : forTrial(stretchesOf(listing), replay.trialMs);
 
-/** Behind the newest snapshot are only some seconds, and no hash. */
+/** Chooses a base that is at least `trialMs` old, if there is one: after the newest snapshot come only some seconds, and no hash. */
 function forTrial(stretches: readonly Stretch[], trialMs: number): Choice {
   const way = wayTo(stretches, { target: 'Newest' });
   if (way.kind !== 'Way') throw whyNot(way, stretches);
@@ -60,7 +60,7 @@ function momentOf(asked: Target): Moment {
   return { target: 'Time', time: milliseconds(asked.time) };
 }
 
-/** One cluster ID has two timelines after its volumes went back in time. A snapshot belongs to one of them. */
+/** The ranges in the timeline of the named snapshot, or else all. One cluster ID has two timelines after its volumes went back in time. */
 function timelineOf(stretches: readonly Stretch[], named: Snapshot | undefined): readonly Stretch[] {
   const own = stretches.find(({ bases }) => bases.some((base) => base.manifestName === named?.manifestName));
   return own === undefined ? stretches : stretches.filter(({ timeline }) => timeline === own.timeline);
@@ -71,7 +71,7 @@ function withoutWay(why: Failure, { orLess }: Replay, named: Snapshot | undefine
   return { snapshot: named, warning: `Only the snapshot was restored. ${why.message}` };
 }
 
-/** The history can end before a snapshot, and its newest writes can lack one. */
+/** The choice for the target Newest. The history can end before a snapshot, and its newest writes can lack one. */
 function newest(way: Way, stretches: readonly Stretch[], snapshots: readonly Snapshot[], { orLess }: Replay): Choice {
   const { part, last, timeline } = way.stretch;
   const later = laterSnapshot(way.stretch, stretches, snapshots);
@@ -85,7 +85,7 @@ function newest(way: Way, stretches: readonly Stretch[], snapshots: readonly Sna
   return { snapshot: way.base, way, warning: `${gap}, so they are lost.` };
 }
 
-/** In one timeline the revision tells what is later. The clock of the recorder can be ahead. */
+/** A snapshot that is newer than the end of this range. In one timeline the revision tells what is later: the clock of the recorder can be ahead. */
 function laterSnapshot({ part, last, timeline }: Stretch, all: readonly Stretch[], snapshots: readonly Snapshot[]) {
   const current = all.findLast((each) => each.part.clusterID === part.clusterID)?.timeline ?? timeline;
   return snapshots.find(({ manifest }) =>
@@ -105,7 +105,7 @@ function onlySnapshot(snapshot: Snapshot, stretches: readonly Stretch[], end: st
   return { snapshot, warning: `Only the snapshot was restored: ${why}.` };
 }
 
-/** A lost cluster is often created again first, but empty. */
+/** Throws SnapshotUnclear if another etcd cluster's history has a higher revision: a lost cluster is often created again first, but empty. */
 function refuseDoubtful(chosen: { clusterID: string; revision: string }, stretches: readonly Stretch[]): void {
   const all = stretches.map(({ part, last }) => ({ clusterID: part.clusterID, revision: String(last) }));
   const other = withMoreHistory([chosen, ...all.toReversed()]);
@@ -114,7 +114,7 @@ function refuseDoubtful(chosen: { clusterID: string; revision: string }, stretch
   throw new Failure('SnapshotUnclear', `The newest history has revision ${chosen.revision}, ${but}.`);
 }
 
-/** `time`: when the moment was, in milliseconds since the epoch. */
+/** Whether `time`, in milliseconds since the epoch, is after the restore was requested, allowing for clock skew. */
 export const isLaterThanAsked = (time: number, askedTime: string | undefined): boolean =>
   askedTime !== undefined && time > milliseconds(askedTime) + clockSlackMs;
 
@@ -156,7 +156,7 @@ const notCovered = (words: string): Failure => new Failure('MomentNotCovered', `
 
 const endOf = ({ until, last }: Stretch): Nearest => ({ time: until, revision: last });
 
-/** People copy these times, so each must be one that a restore accepts. */
+/** Rounds the start of a range up to a whole second. People copy these times, so each must be one that a restore accepts. */
 const beginning = (nearest: Nearest): Nearest => ({ ...nearest, time: roundedUp(nearest.time) });
 const roundedUp = (time: number): number => Math.ceil(time / 1000) * 1000;
 

@@ -2,7 +2,7 @@
 import { LeadError, lostEntries, takenOver } from './lead-error.ts';
 import type { MemberList } from './peer-port.ts';
 
-/** An entry of the log. */
+/** The index and term of a raft log entry. */
 export interface Position {
   readonly index: bigint;
   readonly logTerm: bigint;
@@ -21,7 +21,7 @@ interface URLs {
   readonly ownURLs: readonly string[];
 }
 
-/** `lists`: one for each member, undefined if it did not answer. Then the result is undefined, unless another list is reason to throw. */
+/** The voters according to the `lists` of all members. Undefined if one did not answer, unless another list is reason to throw. */
 export function votersOf(lists: readonly (MemberList | undefined)[], urls: URLs): Voters | undefined {
   const all = lists.filter((list) => list !== undefined).map((list) => votersIn(list, urls));
   if (new Set(all.map(({ clusterID }) => clusterID)).size > 1)

@@ -21,12 +21,13 @@ import { withRoom } from '../formats/restored-volume.ts';
 import { withinTime } from '../silence.ts';
 import { Feeder } from './feeder.ts';
 
+/** The client for the temporary etcd in this Pod into which a history is replayed. */
 export class Copy implements Disposable {
   readonly #tools: SaveTools;
   readonly #at: Endpoint;
   readonly #connection: Connection;
   readonly #feeder: Feeder;
-  /** When the last entry was applied. */
+  /** The status of etcd when the last entry was applied. */
   #status: StatusResponse | undefined;
 
   private constructor(tools: SaveTools, at: Endpoint, connection: Connection, feeder: Feeder) {
@@ -36,7 +37,7 @@ export class Copy implements Disposable {
     this.#feeder = feeder;
   }
 
-  /** `folder` has the certificate, by which etcd knows the agent as root. `size`: bytes of the database. */
+  /** Waits for etcd, and becomes its raft leader. `folder` has the certificate, by which etcd knows the agent as root. `size`: bytes of the database. */
   static async open(folder: string, size: number, tools: SaveTools): Promise<Copy> {
     const { host, stopping } = tools;
     const identity = await readIdentity(folder);
@@ -68,7 +69,7 @@ export class Copy implements Disposable {
     throw new Failure('VerificationFailed', `The history does not fit its snapshot: ${found}.`);
   }
 
-  /** Of all keys up to this revision. */
+  /** The HashKV of all keys up to this revision. */
   async hash(revision: bigint): Promise<DataHash> {
     // Asked for the last revision by its number, etcd refuses if that one is compacted.
     const asked = { revision: revision === this.revision ? 0n : revision };
@@ -76,7 +77,7 @@ export class Copy implements Disposable {
     return { hash, revision, compactRevision: compactRevision < 0n ? 0n : compactRevision };
   }
 
-  /** The copy has no quota, because it compacts later than the cluster did. Throws if it needs `most` bytes also without its free pages. */
+  /** Defragments at `most` bytes, and throws if that does not help. This etcd has no quota of its own, because it compacts later than the cluster did. */
   async keepBelow(most: number, quota: number): Promise<void> {
     if (this.#size < most) return;
     await this.#shrink();
@@ -85,7 +86,7 @@ export class Copy implements Disposable {
     throw new Failure('VolumeTooSmall', `${has}, and the database quota of the member is ${bytes(quota)}.`);
   }
 
-  /** Gives the room of the database back to the volume. The process cannot end before its Pod, and would keep a deleted file. */
+  /** Deletes all keys and defragments, to give the room back to the volume. The process cannot end before its Pod, and would keep a deleted file. */
   async empty(): Promise<void> {
     const all = { key: new Uint8Array([0]), rangeEnd: new Uint8Array([0]) };
     await this.#applied(await this.#feeder.feed([encodeRequest({ txn: { success: [{ requestDeleteRange: all }] } })]));

@@ -10,8 +10,8 @@ export interface Content {
 export const emptyEntry: Content = { type: EntryType.ENTRY_NORMAL, data: new Uint8Array() };
 
 /**
- * Two messages of protobuf in a row are one message. Etcd panics on an entry without an ID, and uses it only to find a waiting client.
- * The user counts while authentication is on, and its revision is later than each change of users and roles.
+ * The encoded header that is appended to each request: two messages of protobuf in a row are one message. Etcd panics on an entry without an ID, and uses it
+ * only to find a waiting client. The user counts while authentication is on, and its revision is later than each change of users and roles.
  */
 const root = toBinary(
   EnvelopeSchema,
@@ -25,7 +25,9 @@ export function removalOf(nodeId: bigint): Content {
   return { type: EntryType.ENTRY_CONF_CHANGE, data: toBinary(ConfChangeSchema, change) };
 }
 
-/** `Name`: a member serves no client before its name is in the log. `Question`: a login, or a read of users and roles. */
+/**
+ * What a member proposes. `Name`: its own attributes, without which it serves no client. `Question`: a login, or a read of users and roles. `Change`: all else.
+ */
 export function kindOf({ type, data }: Content): 'Name' | 'Question' | 'Change' {
   if (type !== EntryType.ENTRY_NORMAL) return 'Change';
   const envelope = fromBinary(EnvelopeSchema, data);

@@ -16,18 +16,19 @@ import { handOver } from './takeover.ts';
 
 const heartbeatMs = 100;
 
-/** Members and clients repeat what is dropped. */
+/** Limits on the queued proposals of members. Members and clients repeat what is dropped. */
 const mostProposed = { entries: 1_000, bytesOfOne: 8_192 };
 
 /** So long, a takeover waits for all members. The source accepts no writes meanwhile. */
 const forAllMs = 500;
 
+/** Acts as the raft leader of restored members, and appends requests to their logs. */
 export class Feeder implements Disposable {
   readonly #followers: Followers;
   readonly #heartbeats = setInterval(() => this.#beat(), heartbeatMs);
   /** The last entry that all members have confirmed, and so the commit index. Undefined while the feeder does not lead. */
   #end: Position | undefined;
-  /** One message with entries is under way at a time, and the feeder keeps no other entries. */
+  /** Serializes appends: one message with entries is in flight at a time, and the feeder keeps no other entries. */
   #turn: Promise<unknown> = Promise.resolve();
   #proposed: Content[] = [];
   #answering = 0;
@@ -67,8 +68,8 @@ export class Feeder implements Disposable {
   }
 
   /**
-   * Resolves when all members follow. Their Status then tells where to go on. Members from different snapshots can have equal logs, so the
-   * caller compares their hashes. If an earlier feeder has given its removals to all members, this completes its takeover, and throws `TakenOver`.
+   * Becomes the leader, and resolves when all members follow. Their Status then tells where to go on. Members from different snapshots can have equal logs, so
+   * the caller compares their hashes. If an earlier feeder has given its removals to all members, this completes its takeover, and throws `TakenOver`.
    */
   lead(): Promise<void> {
     return this.#inTurn(async () => {
@@ -81,8 +82,8 @@ export class Feeder implements Disposable {
   }
 
   /**
-   * `requests`: each is an InternalRaftRequest without a header. Resolves to the index of the last one, when all members have them on their disks.
-   * The members apply them later, and one that fails there makes no revision and no error.
+   * Commits requests, each an InternalRaftRequest without a header. Resolves to the index of the last one, when all members have them on their disks. The
+   * members apply them later, and one that fails there makes no revision and no error.
    */
   feed(requests: readonly Uint8Array[]): Promise<bigint> {
     return this.#inTurn(() => this.#commit(requests.map(asRoot)));
@@ -93,7 +94,7 @@ export class Feeder implements Disposable {
     await this.#inTurn(() => this.#commit([emptyEntry]));
   }
 
-  /** Meanwhile the members answer logins, linearizable reads, and reads of users and roles. At other times a client must not trust a copy. */
+  /** Runs `calls` while the members answer logins, linearizable reads, and reads of users and roles. At other times a client must not trust a standby. */
   async answering<T>(calls: () => Promise<T>): Promise<T> {
     this.#answering += 1;
     try {
@@ -142,7 +143,7 @@ export class Feeder implements Disposable {
     if (kind === 'Change' || (kind === 'Question' && this.#answering === 0)) return;
     if (this.#proposed.length >= mostProposed.entries || data.length > mostProposed.bytesOfOne) return;
     if (this.#proposed.push({ type, data }) > 1 || this.#end === undefined) return;
-    // `#inTurn` puts the error into `ended`, which each further call throws.
+    // `#runExclusive` puts the error into `fatalError`, which each further call throws.
     this.#inTurn(() => this.#commit(this.#proposed.splice(0))).catch(() => undefined);
   }
 
@@ -160,7 +161,7 @@ export class Feeder implements Disposable {
     return end.index;
   }
 
-  /** `needed`: how many members must confirm. */
+  /** Appends entries, and waits until `needed` members have confirmed them. */
   async #append(contents: readonly Content[], needed: () => number): Promise<Position> {
     const [followers, before] = [this.#followers, this.#end];
     if (before === undefined) throw new Error('the feeder does not lead');
@@ -179,7 +180,7 @@ export class Feeder implements Disposable {
     return last;
   }
 
-  /** An append without entries. Raft's own heartbeat would make a member panic that has lost its log. */
+  /** Sends an append without entries. Raft's own heartbeat would make a member panic that has lost its log. */
   #beat(): void {
     const [followers, end] = [this.#followers, this.#end];
     followers.wake();

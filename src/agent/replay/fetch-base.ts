@@ -1,4 +1,4 @@
-// The first step of a restore to a moment: finds the way there, downloads the snapshot that it begins with, and leaves the way for the task Replay.
+// The first step of a point-in-time recovery: plans it, downloads its base snapshot, and leaves the plan for the task Replay.
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -26,7 +26,7 @@ import { newerThan } from './passwords.ts';
 import type { Replay } from '../protocol/replay-task.ts';
 import { withUsableBase } from './usable-base.ts';
 
-/** What one container leaves for the next one. */
+/** The plan that the Fetch container leaves for the Replay container. */
 export interface Route extends Choice {
   readonly replay: Replay;
   /** Has the passwords, unless the base is the newest snapshot. */
@@ -48,7 +48,7 @@ export async function fetchBase(task: FetchTask, replay: Replay, tools: FetchToo
   const listing = await listingFor(shelf, replay, waiting);
   const choice = await downloadBase(task, await withSuccessor(shelf, replay, choose(listing, replay, given)), tools);
   const path = restorePaths(task.folder).snapshot;
-  // With an alarm, the copy would refuse all writes.
+  // With an alarm, the replaying etcd would refuse all writes.
   await turnOff(path, { auth: false });
   await seal(path);
   await rm(replay.copy, { recursive: true, force: true });
@@ -59,7 +59,10 @@ export async function fetchBase(task: FetchTask, replay: Replay, tools: FetchToo
   return { ok: true, manifestName: choice.snapshot.manifestName };
 }
 
-/** After a takeover, the newest writes are in another cluster. A person can want the old data, but the operator must not start it by itself. */
+/**
+ * Warns, or throws in an unattended restore, if another cluster has taken over and has the newest writes. A person can want the old data, but the operator must
+ * not start it by itself.
+ */
 async function withSuccessor(shelf: Shelf, { target, orLess, trialMs }: Replay, choice: Choice): Promise<Choice> {
   const isForNewest = target === 'Newest' && trialMs === undefined;
   const by = isForNewest ? await readSuccessor(shelf, choice.snapshot.manifest.cluster.id) : undefined;
@@ -93,13 +96,13 @@ function refuseTooNew(bases: readonly Snapshot[], { version }: FetchTask): void 
 }
 
 async function downloadSnapshot(task: FetchTask, snapshot: Snapshot, tools: FetchTools): Promise<void> {
-  // Authentication can be off at the moment. The task Replay knows.
+  // Authentication can be off at the recovery target. The task Replay knows.
   refuseUnfit(snapshot.manifest, { ...task, acceptsAuth: true });
   await emptyFolder(task.folder);
   await download(snapshot, restorePaths(task.folder).snapshot, tools);
 }
 
-/** The history is beside the snapshots, also after somebody has copied both to another place. */
+/** Where the history is: beside the snapshots, also after somebody has copied both to another place. */
 function placeOf({ destination, cluster, manifest }: FetchTask): Route['place'] {
   if (cluster !== undefined) return { destination, cluster };
   if (manifest === undefined) throw new Bug('a task that names neither a manifest nor a cluster');

@@ -4,7 +4,7 @@ import { commonEnd, lowestTerm, type Position } from './common-log.ts';
 import type { Follower } from './follower.ts';
 import type { Followers } from './followers.ts';
 
-/** No log is as long. So each member refuses, and names its last entry up to the term of the question. */
+/** An index beyond any log. So each member rejects an append there, and names its last entry up to the term of the probe. */
 const beyond = 1n << 60n;
 
 export async function findCommonEnd(followers: Followers): Promise<Position> {
@@ -33,11 +33,11 @@ export async function findCommonEnd(followers: Followers): Promise<Position> {
 
 const start: Position = { index: 0n, logTerm: 0n };
 
-/** Etcd 3.4 names no term. */
+/** Whether a reject hint names this end of a log. Etcd 3.4 names no term. */
 const isSame = (end: Position, { index, logTerm }: Position = start): boolean =>
   index === end.index && (logTerm === 0n || logTerm === end.logTerm);
 
-/** A member that asks for a vote has no leader. */
+/** Waits until each member has asked for a vote, and so has no leader. */
 async function awaitVotes(followers: Followers): Promise<void> {
   const { all } = followers;
   let isReady = false;

@@ -5,10 +5,10 @@ import { wordsOf } from '../failure.ts';
 import type { Position } from './common-log.ts';
 import type { MemberList, Outgoing, PeerPort } from './peer-port.ts';
 
-/** A message that was received can still get lost, as can its answer. */
+/** How long to wait for an answer before resending. A message that was received can still get lost, as can its answer. */
 const repeatMs = 1_000;
 
-/** Longer than a member waits between two requests for votes. */
+/** After so long without a message, a member counts as silent. Longer than it waits between two requests for votes. */
 const silentMs = 2_500;
 
 export class Follower {
@@ -16,7 +16,7 @@ export class Follower {
   id = 0n;
   /** The end of its log when it last asked for a vote. */
   end: Position | undefined;
-  /** Its highest answer to this feeder. */
+  /** The highest log index that it has acknowledged to this feeder. */
   confirmed = 0n;
   /** Its last refusal of a message of this feeder. */
   refusal: Pick<RaftMessage, 'index' | 'rejectHint' | 'logTerm'> | undefined;
@@ -39,7 +39,7 @@ export class Follower {
     return performance.now() - this.#heardAt > silentMs;
   }
 
-  /** `since`: the first term of this feeder. An answer with a lower term was meant for an earlier one. */
+  /** Updates the state from a message of the member. `since`: the first term of this feeder. An answer with a lower term was meant for an earlier one. */
   hear(message: RaftMessage, since: bigint | undefined): void {
     const { type, term, index, logTerm, reject } = message;
     this.#heardAt = performance.now();
@@ -62,7 +62,7 @@ export class Follower {
     return status === 204;
   }
 
-  /** To be called until the member has answered. `what` is the same object each time. */
+  /** Sends a message, or resends it when that is due. Call it until the member has answered, with the same object `what` each time. */
   repeat(what: object, message: Outgoing, entries?: Uint8Array): void {
     const last = this.#sent;
     if (last?.what === what && performance.now() - last.at < repeatMs) return;
@@ -74,7 +74,7 @@ export class Follower {
     );
   }
 
-  /** A heartbeat that has to wait replaces the one that waited. Undefined: none follows. */
+  /** Sends a heartbeat, or queues it in place of the one that waited. Undefined: none follows. */
   beat(message: Outgoing | undefined): void {
     this.#nextBeat = this.#isBeating ? message : undefined;
     if (this.#isBeating || message === undefined) return;

@@ -1,4 +1,4 @@
-// The members of a copy together: who they are, in which term the feeder speaks to them, and when it must stop for good.
+// The members that a feeder leads: who they are, in which term the feeder speaks to them, and when it must stop for good.
 // Danger avoided: a feeder disturbs a leader that the members have elected, or a feeder that has replaced it.
 import { MessageType, type RaftMessage } from '../../etcd/gen/raft_pb.ts';
 import { votersOf, type Voters } from './common-log.ts';
@@ -7,18 +7,18 @@ import { LeadError } from './lead-error.ts';
 import { PeerPort, type Outgoing, type PortSettings } from './peer-port.ts';
 
 export interface Leading extends PortSettings {
-  /** Those of the members. Together with `lostURLs`, as many as `ownURLs`. */
+  /** The peer URLs of the members. Together with `lostURLs`, as many as `ownURLs`. */
   readonly peerURLs: readonly string[];
   /** Members whose data is lost for good: a minority. They stay voters, and the feeder does not wait for them. */
   readonly lostURLs?: readonly string[];
-  /** Higher for each new feeder of a copy. Its terms begin there, so the members ignore each earlier one. */
+  /** Higher for each new feeder of a standby. Its terms begin there, so the members ignore each earlier one. */
   readonly number: number;
   readonly stopping: AbortSignal;
   /** How long a member can be silent, in milliseconds. This includes its start. */
   readonly patienceMs: number;
 }
 
-/** A member without a leader and without pre-votes uses up one term a second. */
+/** The range of raft terms that each feeder number owns. A member without a leader and without pre-votes uses up one term a second. */
 const termsOfOne = 1n << 24n;
 
 const isOfLeader = ({ type }: RaftMessage): boolean =>
@@ -26,7 +26,7 @@ const isOfLeader = ({ type }: RaftMessage): boolean =>
 
 export class Followers implements Disposable {
   readonly all: readonly Follower[];
-  /** With the lost members. */
+  /** The number of members, with the lost ones. */
   readonly size: number;
   readonly port: PeerPort;
   /** Undefined until all members have answered. */
@@ -87,7 +87,7 @@ export class Followers implements Disposable {
     return true;
   }
 
-  /** Right after `look`. */
+  /** Takes a term above all that were seen. Call it right after `verifyMembership`. */
   takeTerm(): void {
     this.#term = (this.#heard > this.#lowest ? this.#heard : this.#lowest) + 1n;
     this.#since ??= this.#term;
@@ -98,7 +98,10 @@ export class Followers implements Disposable {
     return this.#heard > 0n && this.#heard < this.#lowest;
   }
 
-  /** Called at each heartbeat. A member has a higher term after it has missed heartbeats, and refuses a vote that it has removed. */
+  /**
+   * At each heartbeat: checks the membership if a member refuses the feeder or has a higher term, and takes a new term in the latter case. A member has a
+   * higher term after it has missed heartbeats, and refuses a vote that it has removed.
+   */
   watch(): void {
     if (this.#isLooking || !(this.#heard > this.#term || this.all.some(({ isRefusing }) => isRefusing))) return;
     this.#isLooking = true;
@@ -108,7 +111,7 @@ export class Followers implements Disposable {
       .finally(() => (this.#isLooking = false));
   }
 
-  /** `ask` is called at each message and each heartbeat. One caller waits at a time. */
+  /** Waits until `isSo` holds, or throws after the timeout. `ask` is called at each message and each heartbeat. One caller waits at a time. */
   async until(isSo: () => boolean, ask: () => unknown): Promise<void> {
     const { stopping, patienceMs } = this.#leading;
     const end = performance.now() + patienceMs;
@@ -149,8 +152,8 @@ export class Followers implements Disposable {
   }
 
   /**
-   * Ends the feeder if the member's own list lacks a vote. Its message proves nothing: without peer TLS, anybody can send one.
-   * Until the list arrives, a real leader is safe: its followers reject the feeder's term, and `look` allows no new one. It also repeats its message.
+   * Ends the feeder if the member's own list lacks a vote. Its message proves nothing: without peer TLS, anybody can send one. Until the list arrives, a real
+   * leader is safe: its followers reject the feeder's term, and `verifyMembership` allows no new one. It also repeats its message.
    */
   #verifyTakeover(follower: Follower): void {
     this.#leaderMessages += 1;

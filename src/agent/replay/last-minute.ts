@@ -1,5 +1,5 @@
 // The recorder of a cluster without writes stores only once a minute that time has passed. A restore to such a time waits for that.
-// Danger avoided: the status refuses the moment, clients go on writing, and the next attempt replaces their data all the same.
+// Danger avoided: the status refuses the recovery target, clients go on writing, and the next attempt replaces their data all the same.
 import { clockSlackMs, milliseconds } from '../../values/time.ts';
 import type { Shelf } from '../history/shelf.ts';
 import { stretchesOf, type Listing } from '../history/stretches.ts';
@@ -10,7 +10,7 @@ interface Waiting {
   readonly pause: () => Promise<unknown>;
 }
 
-/** For the minute, the usual interval and two clocks. */
+/** Longest wait for the next segment: an idle recorder writes every 60 s, plus slack for its interval and clock skew. */
 const mostMs = 60_000 + 2 * clockSlackMs;
 
 export async function listingFor(shelf: Shelf, asked: Target, { now, pause }: Waiting): Promise<Listing> {

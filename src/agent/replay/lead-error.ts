@@ -4,7 +4,7 @@ import { Failure } from '../failure.ts';
 export type WhyNotLeading =
   /** The removal of votes is committed: the members elect their own leader. */
   | 'TakenOver'
-  /** A member has lost entries, for example because it was restored again alone. The copy must begin again. */
+  /** A member has lost entries, for example because it was restored again alone. The standby must start over from a new base. */
   | 'LogsDiffer'
   /** The members are of different clusters, or have other voters than themselves and the votes. */
   | 'WrongMembers'

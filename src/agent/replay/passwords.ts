@@ -1,4 +1,4 @@
-// Gives the users of a replayed moment the passwords of the newest snapshot. No call of etcd reads the hash of a password, so a history has none.
+// Gives the users of replayed data the passwords of the newest snapshot. No call of etcd reads the hash of a password, so a history has none.
 // Danger avoided: a restore brings back a password that was replaced after its base, and locks out who has the new one.
 import { open, rm, type FileHandle } from 'node:fs/promises';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
@@ -10,15 +10,15 @@ import { Failure } from '../failure.ts';
 import type { Snapshot } from '../history/stretches.ts';
 import { seal } from '../formats/sealed-file.ts';
 
-/** `snapshots`: the newest first. Undefined if the base is the newest one of its etcd cluster. */
+/** The newest snapshot of the base's etcd cluster, or undefined if that is the base. `snapshots`: the newest first. */
 export function newerThan(base: Snapshot, snapshots: readonly Snapshot[]): Snapshot | undefined {
   const newest = snapshots.find(({ manifest }) => manifest.cluster.id === base.manifest.cluster.id);
   return newest?.manifestName === base.manifestName ? undefined : newest;
 }
 
 /**
- * `path`: a snapshot. This changes its file, because etcd 3.4 accepts no hash in its log. Resolves to a warning if the newest snapshot is of
- * no use. An outage of the store throws.
+ * Copies the password hashes of `newest` into the snapshot at `path`. This changes its file, because etcd 3.4 accepts no hash in its log. Resolves to a warning
+ * if the newest snapshot is of no use. An outage of the store throws.
  */
 export async function takePasswords(path: string, newest: Snapshot, tools: FetchTools): Promise<string | undefined> {
   await using file = await open(path, 'r+');

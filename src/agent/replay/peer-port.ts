@@ -33,20 +33,20 @@ export interface MemberList {
 
 export type Outgoing = MessageInitShape<typeof RaftMessageSchema>;
 
-/** Two messages of protobuf in a row are one message. So the entries for all members are encoded once. */
+/** Encodes a raft message or a part of one. Two messages of protobuf in a row are one message, so the entries for all members are encoded once. */
 export const encode = (message: Outgoing): Uint8Array =>
   toBinary(RaftMessageSchema, create(RaftMessageSchema, message));
 
-/** A member refuses a request that does not repeat these. */
+/** The headers that are echoed to the members, which refuse a request without them. */
 const repeated = ['x-etcd-cluster-id', 'x-server-version', 'x-min-cluster-version'];
 
-/** Only the write of a client is larger. */
+/** The largest body that is kept. Only the write of a client is larger. */
 const mostBytes = 2 ** 20;
 
-/** A Pod that is gone does not close its connections. */
+/** The timeout for a request of this size. A Pod that is gone does not close its connections. */
 const sendingMs = (bytes: number): number => 3_000 + Math.ceil(bytes / 1_000);
 
-/** Returns whether the message is accepted. Only the headers of an accepted message are repeated. */
+/** Handles a received message, and returns whether it is accepted. Only the headers of an accepted message are echoed. */
 type Hear = (message: RaftMessage, clusterID: string) => boolean;
 
 export class PeerPort implements Disposable {
@@ -84,7 +84,7 @@ export class PeerPort implements Disposable {
     return answer.statusCode ?? 0;
   }
 
-  /** A member answers this without a leader, and without a user. */
+  /** Gets a member's list of members from its peer port. It answers this without a leader, and without a user. */
   async members(peerURL: string): Promise<MemberList> {
     const answer = await this.#request(new URL('/members', peerURL), {}, Buffer.alloc(0));
     const text = String(await read(answer));
@@ -152,7 +152,7 @@ export class PeerPort implements Disposable {
   }
 }
 
-/** Undefined if the body is too large to keep. */
+/** Reads a body to its end. Undefined if it is too large to keep. */
 async function read(body: AsyncIterable<Buffer>): Promise<Buffer | undefined> {
   const pieces: Buffer[] = [];
   let bytes = 0;

@@ -1,4 +1,4 @@
-// Gives the entries of a history to the copy, many at once, and compares each hash that the recorder has stored.
+// Applies the entries of a history to the replaying etcd in batches, and verifies each hash that the recorder has stored.
 import type { DataHash } from '../../etcd/etcd.ts';
 import { etcdError } from '../../etcd/grpc-errors.ts';
 import { Failure } from '../failure.ts';
@@ -7,16 +7,16 @@ import type { Requests } from '../history/requests.ts';
 import type { Copy } from './copy.ts';
 import type { Reached } from '../protocol/replay-task.ts';
 
-/** Each message costs a write to the disk, and a question. Larger ones gain nothing. */
+/** The size of one batch. Each costs a write to the disk and a status call. Larger ones gain nothing. */
 const most = { requests: 2_000, bytes: 2 ** 20 };
 
-/** On the way, a compaction can come soon. */
+/** How far the database can exceed the quota during the replay, because a compaction can come soon. */
 const overQuota = 1.25;
 
 export class Player {
-  /** Of the last entry that was added. */
+  /** The revision of the last entry that was added. */
   revision: bigint;
-  /** Of the last transaction that was added. */
+  /** The time of the last transaction that was added. */
   time: number | undefined;
   compared: Pick<Reached, 'comparedRevision'> = {};
   readonly #copy: Copy;
@@ -24,7 +24,7 @@ export class Player {
   readonly #quota: number;
   #waiting: Uint8Array[] = [];
   #bytes = 0;
-  /** The copy applies one message while the agent reads the entries of the next one. */
+  /** The batch in flight. Etcd applies it while the agent reads the entries of the next one. */
   #applied: Promise<void> = Promise.resolve();
 
   constructor(copy: Copy, requests: Requests, quota: number) {
@@ -44,7 +44,7 @@ export class Player {
     }
   }
 
-  /** Afterwards the copy has the keys, leases, users and roles of the last entry. */
+  /** Applies the rest. Afterwards etcd has the keys, leases, users and roles of the last entry. */
   async close(): Promise<void> {
     this.#hold(this.#requests.closing());
     await this.#send();
@@ -66,11 +66,11 @@ export class Player {
     this.#applied = this.#copy
       .apply(requests, this.revision)
       .then(() => this.#copy.keepBelow(this.#quota * overQuota, this.#quota));
-    // The error counts when the next one waits.
+    // The error is thrown when the next batch awaits this one.
     this.#applied.catch(() => undefined);
   }
 
-  /** Two hashes say something only if both sides have forgotten the same revisions. */
+  /** Throws if the replayed data has another hash than the recorded one. Skipped unless both have the same compact revision. */
   async #compare({ hash, revision, compactRevision }: DataHash): Promise<void> {
     await this.#send();
     await this.#applied;

@@ -1,5 +1,5 @@
-// Replays a history into the copy, up to the moment. The data of the copy then takes the place of the download, and the restore goes on as for
-// any snapshot. So the jump of revisions and its compaction come last.
+// Replays a history into a temporary etcd, up to the recovery target. Its data then takes the place of the download, and the restore goes on as for any
+// snapshot. So the jump of revisions and its compaction come last.
 // Danger avoided: the replay has other data than the cluster had, and nobody notices. Why like this: docs/decisions/0033-restores-to-a-moment.md
 import { rm, statfs } from 'node:fs/promises';
 import { restorePaths } from '../../etcd/restore.ts';
@@ -49,7 +49,7 @@ export async function replayHistory(task: ReplayTask, tools: ReplayTools): Promi
 
 type WithWay = Route & { readonly way: Way };
 
-/** Returns how the result differs from the snapshot. */
+/** Replaces the downloaded snapshot by the replayed data. Returns how the result differs from the snapshot. */
 async function replayTo(task: ReplayTask, route: WithWay, tools: ReplayTools): Promise<Partial<Reached>> {
   const path = restorePaths(task.folder).snapshot;
   const requests = new Requests(await holdingsIn(path));
@@ -59,7 +59,7 @@ async function replayTo(task: ReplayTask, route: WithWay, tools: ReplayTools): P
   try {
     ended = await play(player, route, tools);
   } catch (error) {
-    // The copy has wrong data, and the download is still there.
+    // The replayed data is wrong, and the download is still there.
     if (!isExcused(error, route, ['VerificationFailed'])) throw error;
     return { warning: `Only the snapshot was restored. ${error.message}` };
   }
@@ -72,7 +72,7 @@ async function replayTo(task: ReplayTask, route: WithWay, tools: ReplayTools): P
   return reached;
 }
 
-/** Etcd's tool needs room for the database, and for a log. */
+/** The room that etcd's tool needs for a WAL, beside that for the database. */
 const logBytes = 256 * 2 ** 20;
 
 async function play(player: Player, route: WithWay, tools: ReplayTools): Promise<Pick<Reached, 'time' | 'warning'>> {
@@ -97,6 +97,6 @@ async function play(player: Player, route: WithWay, tools: ReplayTools): Promise
   return { time: rfc3339(lastTime()) };
 }
 
-/** Only what another attempt would meet again. A store that is away must not cost writes. */
+/** Whether an unattended restore goes on with less data after this error. Only if another attempt would meet it again: an outage must not cost writes. */
 const isExcused = (error: unknown, { replay }: Route, reasons: readonly Failure['reason'][]): error is Failure =>
   replay.orLess === true && error instanceof Failure && reasons.includes(error.reason);

@@ -10,10 +10,10 @@ import type { Followers } from './followers.ts';
 
 const pauseMs = 10;
 
-/** A member ignores the call while it still applies a removal. Once it has a new term, it ignores the further ones. */
+/** How often MsgTimeoutNow is sent. A member ignores it while it still applies a removal. Once it has a new term, it ignores the further ones. */
 const calls = 4;
 
-/** `removals`: the last of them, which most members have on their disks. */
+/** Commits the removal of the votes, and makes a member start an election. `removals`: the last of those entries, which most members have on their disks. */
 export async function handOver(followers: Followers, removals: Position): Promise<void> {
   // Etcd syncs its commit index only together with an entry. Without one, a member that is killed now could refuse the votes and still need them.
   const entries = [{ ...emptyEntry, term: removals.logTerm, index: removals.index + 1n }];

@@ -1,9 +1,9 @@
-// Tries the bases of a moment one after the other. Each leads to the same data, so one that is of no use only costs time.
+// Tries the bases of a recovery target one after the other. Each leads to the same data, so one that is of no use only costs time.
 import { Failure } from '../failure.ts';
 import type { Base } from '../history/stretches.ts';
 import type { Way } from '../history/way.ts';
 
-/** These concern one snapshot. An outage of the store would hit the next one too. */
+/** The failures that concern one snapshot. An outage of the store would hit the next one too. */
 const reasonsOfSnapshot: ReadonlySet<Failure['reason']> = new Set([
   'SnapshotDamaged',
   'SnapshotNotFound',
@@ -16,7 +16,7 @@ const reasonsOfSnapshot: ReadonlySet<Failure['reason']> = new Set([
 const isUnusableSnapshot = (error: unknown): error is Failure =>
   error instanceof Failure && reasonsOfSnapshot.has(error.reason);
 
-/** Resolves to the way from the first base that `fetch` accepts. Without one, it throws the failure of the preferred base. */
+/** Resolves to the plan with the first base that `fetch` accepts. Without one, it throws the failure of the preferred base. */
 export async function withUsableBase(way: Way, fetch: (base: Base) => Promise<void>): Promise<Way> {
   const { bases } = way.stretch;
   const at = bases.indexOf(way.base);

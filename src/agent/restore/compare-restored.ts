@@ -30,7 +30,7 @@ export async function compareRestored(task: CompareTask, tools: CompareTools): P
   throw new Failure('VerificationFailed', message);
 }
 
-/** Etcd wants a GET with a body, which `fetch` does not allow. */
+/** Gets the HashKV from the peer port. Etcd wants a GET with a body, which `fetch` does not allow. */
 async function askHash(peerURL: string, revision: string): Promise<string> {
   const body = `{"revision":${revision}}`;
   const headers = { 'Content-Type': 'application/json', 'Content-Length': body.length };
@@ -40,7 +40,7 @@ async function askHash(peerURL: string, revision: string): Promise<string> {
   return answer === undefined ? '' : text(answer);
 }
 
-/** Undefined if the member answers something else, for example that it does not have this revision. */
+/** The hash in a response. Undefined if the member answers something else, for example that it does not have this revision. */
 function hashIn(answer: string): number | undefined {
   try {
     return Object(JSON.parse(answer)).hash;
@@ -50,11 +50,11 @@ function hashIn(answer: string): number | undefined {
   }
 }
 
-/** The data stays for people. Another attempt has possibly written the other name already. */
+/** Renames the manifest to its rejected name. The data stays for people. Another attempt has possibly written that name already. */
 async function reject(store: Store, name: string, manifest: Manifest): Promise<void> {
   await writeManifest(rejectedName(name), manifest, store).catch((error: unknown) => {
     if (!(error instanceof StoreError) || error.code !== 'Exists') throw error;
   });
-  // The other name is enough: see `manifestsIn`.
+  // The rejected name is enough: see `manifestsNewestFirst`.
   await store.delete(name).catch(refusal);
 }

@@ -39,11 +39,11 @@ const log = `${member}/wal`;
 export interface SaveTools extends Patience {
   /** How long etcd can be silent, in milliseconds. */
   readonly silenceMs: number;
-  /** The address of the copy. */
+  /** The address of the clone's etcd. */
   readonly host: string;
 }
 
-/** Saves a snapshot of the copy. Its etcd runs alone, in the same Pod. */
+/** Saves a snapshot of the cloned member. Its etcd runs alone, in the same Pod. */
 export async function saveCopy({ folder, copy }: SaveTask, tools: SaveTools): Promise<Answer> {
   const { host, silenceMs } = tools;
   const openSnapshot = snapshotOpener(readIdentity);

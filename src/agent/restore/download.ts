@@ -60,7 +60,7 @@ export function decompress(
 
 const digestSize = 32;
 
-/** The database, and the digest that etcd has sent after it. The object needs no check: what counts is the database inside. */
+/** Passes the database and etcd's trailing digest through, and throws if they differ from the manifest. The object needs no check: the database counts. */
 async function* checked(
   content: AsyncIterable<Uint8Array>,
   { size, sha256 }: Manifest['database'],

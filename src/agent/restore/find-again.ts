@@ -14,7 +14,7 @@ export async function findAgain(task: FindTask, store: Store): Promise<Answer> {
   return { ok: true, ...(await named(manifestName, store)) };
 }
 
-/** The name of its manifest. */
+/** The name of the one manifest that fits the task. Throws if there is none, or if several snapshots fit. */
 async function theOnly(task: FindTask, store: Store): Promise<string> {
   const start = startOfNames(task);
   const here = await manifestsUnder(start, store);
@@ -27,7 +27,7 @@ async function theOnly(task: FindTask, store: Store): Promise<string> {
   throw new Failure('SnapshotUnclear', `The store has several snapshots with this name: ${listedShortly(candidates)}.`);
 }
 
-/** A key that can only write and read finds what the note names. */
+/** The fallback for credentials that can only write and read: the manifest that the task names, unless it was rejected. */
 async function withoutList(task: FindTask, store: Store, refused: StoreError): Promise<string> {
   if (task.manifest === undefined) throw refused;
   const rejected = await tryManifest(rejectedName(task.manifest), store);
@@ -46,7 +46,7 @@ function startOfNames({ destination, cluster, snapshot: { name, uid }, manifest 
   return ownNames(manifest) ?? `${folderOf(destination, cluster)}${name}_${id}`;
 }
 
-/** Only if this namespace is new to the store. Otherwise the data was here, and another namespace has that of another cluster. */
+/** Searches other namespaces, but only if this one is new to the store. Otherwise the data was here, and another namespace has that of another cluster. */
 async function inOtherNamespaces(task: FindTask, store: Store): Promise<readonly string[]> {
   const { destination, cluster, snapshot, backTime } = task;
   const own = await manifestsUnder(folderOf(destination, cluster), store);

@@ -20,7 +20,7 @@ function newest({ destination, cluster }: FetchTask, store: Store): Promise<Foun
   return newestSnapshot(folderOf(destination, cluster), store);
 }
 
-/** Needs only the right to read. */
+/** Reads this manifest and, if listing is allowed, checks the size of its data. Needs only the permission to read. */
 export async function named(manifestName: string, store: Store): Promise<Found> {
   const manifest = await readManifest(manifestName, store).catch(refusal);
   if (manifest instanceof StoreError) throw await whyRefused('manifest', manifestName, manifest, store);
@@ -37,7 +37,7 @@ export async function named(manifestName: string, store: Store): Promise<Found> 
 
 export const noData = (name: string): Failure => new Failure('SnapshotNotFound', `The store has no object ${name}.`);
 
-/** To credentials that cannot list, S3 and Google also refuse an object that does not exist. */
+/** The error for a refused read. To credentials that cannot list, S3 and Google also refuse an object that does not exist, so it then says that too. */
 export async function whyRefused(
   what: 'manifest' | 'data',
   name: string,
@@ -53,7 +53,7 @@ export type Database = Pick<Manifest, 'storageVersion' | 'etcdVersion' | 'contai
   readonly database: Pick<Manifest['database'], 'size'>;
 };
 
-/** If possible before the download, which can take long. */
+/** Throws if the snapshot is too new, too large or has unwanted authentication. Called before the download if possible, which can take long. */
 export function refuseUnfit(manifest: Database, task: Pick<FetchTask, 'version' | 'quota' | 'acceptsAuth'>): void {
   const { version, quota, acceptsAuth } = task;
   const { database, contains } = manifest;

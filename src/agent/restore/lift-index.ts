@@ -13,7 +13,7 @@ import { editBuckets, valueOf } from './turn-off.ts';
 /** Files in the folder of the restore, which an earlier container of the Pod leaves. */
 const notes = { first: 'first-index', known: 'known-index' } as const;
 
-/** For members that start together: all need the same index. */
+/** Saves the raft index that the restored data must start with. For members that start together: all need the same one. */
 export const noteFirstIndex = (folder: string, index: bigint): Promise<void> =>
   writeFile(join(folder, notes.first), String(index));
 
@@ -21,7 +21,7 @@ export const noteFirstIndex = (folder: string, index: bigint): Promise<void> =>
 export const noteSnapshotIndex = async (folder: string): Promise<void> =>
   writeFile(join(folder, notes.known), String(await indexIn(restorePaths(folder).snapshot)));
 
-/** Runs after etcd's tool, while the download still exists. */
+/** Rewrites the raft index in the restored WAL, snap files and database. Runs after etcd's tool, while the download still exists. */
 export async function liftIndex(task: FinishTask, nowMs: number): Promise<void> {
   const { folder } = task;
   const index = (await readNote(folder, notes.first)) ?? firstIndex(await highestKnown(task), nowMs);
@@ -59,7 +59,7 @@ async function indexIn(path: string): Promise<bigint> {
   return valueOf(page, indexKey)?.readBigUInt64BE() ?? 0n;
 }
 
-/** The file has a checksum and a snapshot. That has data and metadata, and the metadata has the index. */
+/** Re-encodes a .snap file with another index. The file has a checksum and a snapshot. That has data and metadata, and the metadata has the index. */
 function withIndex(file: Uint8Array, index: bigint): Uint8Array {
   const snapshot = inner(fieldsIn(file)[2]);
   const moved = written({ ...snapshot, 2: written({ ...inner(snapshot[2]), 2: index }) });

@@ -8,7 +8,7 @@ import { dataNames, dataOf, manifestsIn } from '../protocol/names.ts';
 import type { Manifest } from '../protocol/task.ts';
 import { isCorrupt, withMoreHistory } from '../protocol/wanted.ts';
 
-/** For example, a lifecycle rule has moved the manifest to an archive tier. */
+/** A snapshot whose manifest cannot be read, for example because a lifecycle rule has moved it to an archive tier. */
 interface Unread {
   readonly manifestName: string;
   readonly error: Error;
@@ -33,7 +33,7 @@ export async function newestSnapshot(folder: string, store: Store): Promise<Foun
   return newest;
 }
 
-/** Each read needs a connection. */
+/** How many manifests are read at once. Each read needs a connection. */
 const readsAtOnce = 8;
 
 /** The good snapshots, and those that are possibly good, the newest first. A folder can have many thousands, so none is kept. */
@@ -69,7 +69,10 @@ const whyUnread = ({ manifestName, error }: Unread): Error =>
     ? new Failure('StoreRefused', `The store refuses the newest snapshot: ${wordsOf(error)}. It is ${manifestName}.`)
     : error;
 
-/** A lost cluster is often created again first, but empty. The status has room for 200 characters. */
+/**
+ * Throws SnapshotUnclear if an older snapshot possibly has more data: a lost cluster is often created again first, but empty. The status has room for 200
+ * characters.
+ */
 async function refuseDoubtful(newest: Found, older: AsyncIterable<Found | Unread>): Promise<void> {
   const beginning = `The newest snapshot has revision ${newest.manifest.revision}, but`;
   let unread: Unread | undefined;
@@ -91,6 +94,8 @@ const isOutage = (read: Found | Unread): boolean =>
 
 const historyOf = ({ manifest: { cluster, revision } }: Found) => ({ clusterID: cluster.id, revision });
 
-/** Without its manifest, only the size tells what the other snapshot has. Revision 1 is that of a cluster before its first write. */
+/**
+ * Whether the newest snapshot looks empty beside an unreadable one, of which only the size is known. Revision 1 is that of a cluster before its first write.
+ */
 const looksEmpty = ({ revision, object }: Manifest, { size }: Unread): boolean =>
   revision === '1' || size > 10 * object.size;

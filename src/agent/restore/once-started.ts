@@ -10,7 +10,7 @@ export interface Patience {
   readonly patienceMs: number;
 }
 
-/** Asks until etcd answers. `size`: bytes of its database. */
+/** Retries a call until etcd answers, or the startup timeout passes. `size`: bytes of its database, which extend the timeout. */
 export async function onceStarted<T>(
   ask: () => Promise<T>,
   { stopping, patienceMs }: Patience,

@@ -35,7 +35,7 @@ export async function fetchFile(task: FetchTask, file: string, tools: FetchTools
 const withoutDigest = 'The file has no digest, and can lack the last writes of its cluster.';
 const corrupt = 'The file has the alarm CORRUPT, so other members possibly had other data.';
 
-/** People write the name with the prefix, as for `manifest`, or without. */
+/** The object name for `location.file`. People write it with the prefix, as for `manifest`, or without. */
 function nameOf({ destination: { prefix } }: FetchTask, file: string): string {
   const name = file.replace(/^(\.?\/)+/, '');
   if (name.split('/').includes('..')) throw new Failure('SnapshotNotFound', '`location.file` must not contain `..`.');
@@ -52,7 +52,7 @@ async function store(name: string, path: string, tools: FetchTools): Promise<voi
 
 type Pieces = AsyncIterable<Uint8Array>;
 
-/** By the first bytes, as Latin-1: the ending of a name says little. */
+/** The decoders for gzip, zstd and age, by the first bytes of a file as Latin-1: the extension of a name says little. */
 const wrappings: readonly (readonly [string, (content: Pieces, tools: FetchTools) => Pieces | Promise<Pieces>])[] = [
   ['\x1f\x8b', (content) => decompress(content, createGunzip({ chunkSize: 128 * 1024 }))],
   ['\x28\xb5\x2f\xfd', (content) => decompress(content)],
@@ -62,7 +62,7 @@ const wrappings: readonly (readonly [string, (content: Pieces, tools: FetchTools
   ],
 ];
 
-/** Encrypted and compressed, and once more by a tool on the way. */
+/** How many layers are decoded: encrypted and compressed, and once more by a tool on the way. */
 const mostWrappings = 3;
 
 async function* unwrapped(source: Pieces, tools: FetchTools, depth = 0): AsyncGenerator<Uint8Array> {
@@ -110,7 +110,7 @@ const others: readonly (readonly [RegExp, string])[] = [
 
 const whatIs = (head: string): string => others.find(([form]) => form.test(head))?.[1] ?? 'no database of etcd';
 
-/** Pages have a multiple of 512 bytes. That is also how etcd's tool sees a digest. */
+/** Throws if the file is truncated or has a wrong digest. Pages have a multiple of 512 bytes, so 32 more are a digest. Etcd's tool detects it the same way. */
 async function checkWhole(path: string): Promise<{ readonly size: number; readonly hasDigest: boolean }> {
   const { size: all } = await stat(path);
   const size = await databaseSize(path).catch(() => Promise.reject(damaged(`it ends after ${all} bytes`)));

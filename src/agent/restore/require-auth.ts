@@ -6,7 +6,7 @@ import { bucketFacts } from '../formats/bucket-facts.ts';
 import { listsOfBuckets, newestMeta } from '../formats/database-file.ts';
 import { Failure } from '../failure.ts';
 
-/** `path`: a database that no process uses. */
+/** Throws SnapshotLacksAuth unless authentication is on in the database at `path`, which no process must use. */
 export async function requireAuth(path: string): Promise<void> {
   await using file = await open(path, 'r');
   const lists = await listsOfBuckets(file, await newestMeta(file));

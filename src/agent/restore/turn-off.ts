@@ -4,7 +4,7 @@ import { open, type FileHandle } from 'node:fs/promises';
 import { empty, entriesOf, pageInside, readBucket } from '../formats/bbolt.ts';
 import { listsOfBuckets, newestMeta, readPage, type Page } from '../formats/database-file.ts';
 
-/** `path`: a database that no process uses. */
+/** Clears alarms and a downgrade, and with `auth` turns authentication off, in the database at `path`, which no process must use. */
 export const turnOff = (path: string, { auth }: { readonly auth: boolean }): Promise<void> =>
   editBuckets(path, auth ? { ...always, ...onDemand } : always);
 
@@ -24,7 +24,7 @@ export async function editBuckets(path: string, edits: Edits): Promise<void> {
   await file.sync();
 }
 
-/** By the name of a bucket. Each changes the page of the bucket, and moves nothing. */
+/** Edits by bucket name. Each changes the page of its bucket in place, and moves nothing. */
 type Edits = Readonly<Partial<Record<string, (page: Buffer) => unknown>>>;
 
 const always: Edits = {

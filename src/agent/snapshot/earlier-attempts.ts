@@ -12,9 +12,9 @@ import type { Manifest, SnapshotTask } from '../protocol/task.ts';
 import { isWanted } from '../protocol/wanted.ts';
 
 interface Earlier {
-  /** An agent was stopped after it had written the manifest. */
+  /** The complete snapshot of an agent that was stopped after it had written the manifest. */
   readonly finished?: Found;
-  /** What the store keeps, although it is of no use. */
+  /** Says that useless data stays in the store. */
   readonly warning?: string;
 }
 

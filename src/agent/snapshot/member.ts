@@ -10,6 +10,7 @@ import type { Manifest, SnapshotTask } from '../protocol/task.ts';
 
 export type MemberCalls = Pick<Etcd, 'status' | 'hashKV'>;
 
+/** A member that was checked to be fit for giving a snapshot. */
 export interface ReadyMember {
   readonly at: Endpoint;
   readonly status: Status;
@@ -56,10 +57,13 @@ async function firstStatus({ etcd, connectMs }: MemberTools, at: Endpoint): Prom
   }
 }
 
-/** A member answers no client while it computes the hash: about 3 s for each GB. A leader can lose its leadership by that. */
+/**
+ * The largest database for which a leader is asked for an optional hash. A member answers no client while it hashes, about 3 s for each GB, and a leader can
+ * lose its leadership by that.
+ */
 export const largestOnLeader = 64n * 1024n * 1024n;
 
-/** The snapshot is good without a hash, unless a restore is compared with it. */
+/** Why a snapshot has no HashKV. It is good without one, unless a restore is compared with it. */
 interface NoHash {
   /** A sentence with the cause. */
   readonly warning: string;
@@ -71,17 +75,20 @@ const noHash = (why: string, lasts = false): NoHash => ({ warning: `${why}, so t
 
 const compacted = noHash('Etcd has compacted revisions meanwhile');
 
-/** Before the stream, because etcd possibly compacts this revision during a long transfer. Throws if the snapshot cannot get the hash it needs. */
+/** Gets the HashKV before the stream, because etcd possibly compacts this revision during a long transfer. Throws if a required hash cannot be had. */
 export async function firstHash(etcd: MemberCalls, member: ReadyMember): Promise<DataHash | NoHash> {
   const hash = await hashOf(etcd, member, member.status.header.revision);
   if ('warning' in hash && hash.lasts) allowWithout(member, hash);
   return hash;
 }
 
-/** A quiet cluster has compacted its last revision. Asked for that one by its number, etcd gives its hash from before the compaction, or refuses. */
+/**
+ * Revision 0, which asks HashKV for the current one. For a quiet cluster that has compacted its last revision: asked for that one by its number, etcd gives its
+ * hash from before the compaction, or refuses.
+ */
 export const latest = 0n;
 
-/** A hash says something about the snapshot only if both forgot the same revisions. */
+/** The hash for the manifest, requested again if necessary: it says something about the snapshot only if both have the same compact revision. */
 export async function matchingHash(
   etcd: MemberCalls,
   member: ReadyMember,

@@ -9,6 +9,7 @@ import type { Answer, Manifest, SnapshotTask } from '../protocol/task.ts';
 import { storeDatabase, verifyObject, type Stored, type TransferTools } from './transfer.ts';
 import { mixedRecipients, shorten } from '../protocol/wanted.ts';
 
+/** The dependencies of `takeSnapshot`. */
 export interface Tools extends TransferTools, MemberTools {
   /** Milliseconds since the epoch. */
   readonly now: () => number;

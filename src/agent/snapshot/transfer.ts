@@ -1,5 +1,5 @@
-// Moves the database from etcd into the store, and reads it back. Only etcd is watched: the store bridges outages, and ends its calls itself.
-// Meanwhile nobody reads the stream of etcd, and etcd waits.
+// Streams the database from etcd into the store, and reads it back. Only etcd gets an idle timeout here: the store has its own retries and timeouts. During
+// those nobody reads the stream of etcd, and etcd waits.
 import { createHash } from 'node:crypto';
 import { Readable, pipeline } from 'node:stream';
 import { constants, createZstdCompress } from 'node:zlib';
@@ -11,6 +11,7 @@ import type { ReadyMember } from './member.ts';
 import { withinTime } from '../silence.ts';
 import type { Manifest, SnapshotTask } from '../protocol/task.ts';
 
+/** The dependencies for reading an object from the store. */
 export interface ReadTools {
   readonly store: Store;
   readonly progress: (percent: number) => void;
@@ -18,6 +19,7 @@ export interface ReadTools {
   readonly stopping: AbortSignal;
 }
 
+/** The dependencies for streaming a snapshot from etcd into the store. */
 export interface TransferTools extends ReadTools {
   readonly openSnapshot: OpenSnapshot;
   /** How long etcd can be silent, in milliseconds. */
@@ -27,7 +29,7 @@ export interface TransferTools extends ReadTools {
 /** The object as it was written. */
 export type Stored = Pick<Manifest['object'], 'name' | 'size' | 'sha256'>;
 
-/** The part of the work that is done when the object is stored, if it is read back afterwards. */
+/** The progress to report when the upload is done, if the object is read back afterwards. */
 const storedPercent = 80;
 
 export async function storeDatabase(
@@ -58,7 +60,7 @@ export async function storeDatabase(
 
 const joinedSize = 256 * 1024;
 
-/** Etcd sends 32 KiB at a time, and each piece wakes the thread that compresses. So small pieces are joined. */
+/** Joins small chunks into larger ones. Etcd sends 32 KiB at a time, and each chunk wakes the thread that compresses. */
 export async function* joinPieces(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   // A new one each time: the thread still reads from the last ones.
   let joined = Buffer.allocUnsafeSlow(joinedSize);
@@ -122,7 +124,7 @@ export async function* readObject(name: string, { store, stopping }: ReadTools):
   }
 }
 
-/** Size and digest of what passes. */
+/** Computes the size and SHA-256 of a stream that passes through it. */
 export class Measure {
   readonly #hash = createHash('sha256');
   size = 0;
@@ -135,18 +137,18 @@ export class Measure {
     }
   }
 
-  /** Once, at the end. */
+  /** The size and digest. Call it once, at the end. */
   result(): { readonly size: number; readonly sha256: string } {
     return { size: this.size, sha256: this.#hash.digest('hex') };
   }
 
-  /** Once, at the end. */
+  /** Whether the stream had this size and digest. Call it once, at the end. */
   has({ size, sha256 }: Pick<Stored, 'size' | 'sha256'>): boolean {
     return this.size === size && this.result().sha256 === sha256;
   }
 }
 
-/** Tells the progress while the work goes on. */
+/** Reports the progress every 5 s until it is disposed. */
 export function reporting({ progress }: Pick<ReadTools, 'progress'>, percent: () => number): Disposable {
   const timer = setInterval(() => progress(Math.floor(percent())), 5_000);
   return { [Symbol.dispose]: () => clearInterval(timer) };

@@ -1,4 +1,4 @@
-// Follows an etcd cluster from 3.4 on through its client port, and tells a listener each entry once. After an error it goes on at another
+// Streams the changes of an etcd cluster from 3.4 on through its client port, and gives a listener each entry once. After an error it resumes at another
 // member. Where the source cannot continue, it says so, and begins again at the newest revision.
 import { setTimeout as delay } from 'node:timers/promises';
 import { toHex } from '../../../etcd/endpoint.ts';
@@ -11,9 +11,9 @@ import type { Source } from './source.ts';
 import { Tail } from './tail.ts';
 import { noDigest } from './transactions.ts';
 
-/** Milliseconds. */
+/** The intervals of a change stream, in milliseconds. */
 export interface FollowerPace {
-  /** Between two looks, and between two linearizable reads. */
+  /** Between two polls, and between two linearizable reads. */
   readonly lookMs: number;
   /** Until the first hash, and between two of them. */
   readonly firstHashMs: number;
@@ -22,18 +22,19 @@ export interface FollowerPace {
 
 export interface Following {
   readonly source: Pick<Source, 'connect' | 'connectToFollower'>;
-  /** The listener hears nothing about users and roles. */
+  /** The listener gets no entries about users and roles. */
   readonly withoutUsers?: true;
   readonly listener: Listener;
   /** For the digests of transactions. */
   readonly salt: string;
   readonly pace: FollowerPace;
-  /** The follower takes a last look, and ends. */
+  /** The stream polls a last time, and ends. */
   readonly stopping: AbortSignal;
 }
 
 const againMs = 250;
 
+/** Delivers all changes of an etcd cluster to a listener, from a watch and from polls, across reconnects. */
 export class Follower {
   readonly #following: Following;
   /** Where to go on, or why to begin again. */
@@ -82,12 +83,12 @@ export class Follower {
     return position;
   }
 
-  /** Each look has its own pace: a long one must not make the history late. */
+  /** Runs each poll in a loop of its own: a slow one must not make the history lag. */
   async #look(tail: Tail, ended: AbortSignal): Promise<void> {
     const { listener, pace, stopping, withoutUsers } = this.#following;
     const looks = new Looks(tail);
     const signal = AbortSignal.any([stopping, ended]);
-    // A look that fails each time is a trouble, also if the others work.
+    // A poll that fails each time stays an error, also if the others work.
     const untried = new Set<unknown>();
     const repeat = async (look: () => Promise<void>, pauseMs = () => pace.lookMs): Promise<void> => {
       untried.add(look);
@@ -118,7 +119,7 @@ export class Follower {
     ]);
   }
 
-  /** The history is good without a hash, so a failure only waits for the next one. */
+  /** Takes a HashKV if one is due. The history is good without a hash, so a failure only waits for the next one. */
   async #hashIfDue(looks: Looks): Promise<void> {
     const { source, pace, stopping } = this.#following;
     if (stopping.aborted || performance.now() < this.#hashAt) return;

@@ -1,20 +1,20 @@
-// When a watch pauses, so that answers gather. A process that wakes up for each write needs a third more CPU than one that reads several in a row.
-// A watch with a backlog never pauses.
+// Decides when a watch pauses, so that its responses come in batches. A process that wakes up for each write needs a third more CPU than one that reads several
+// in a row. A watch with a backlog never pauses.
 
-/** A transaction gets its time at most so much later. */
+/** The length of a pause. A transaction gets its time at most so much later. */
 const gatherMs = 40;
 
-/** An answer that is there already needs less. */
+/** A response that arrives faster than this was buffered already. */
 const atOnceMs = 0.5;
 
-/** With more, the member possibly has a backlog. */
+/** With more bytes in a row, the member possibly has a backlog. */
 const fewBytes = 16_384;
 
 export class Gathering {
-  /** Since the watch last had to wait. */
+  /** Received since the watch last had to wait. */
   #bytes = 0;
 
-  /** Milliseconds. `size`: the bytes of an answer. `waitedMs`: for that answer. */
+  /** How many milliseconds to pause after a response of `size` bytes, for which the watch has waited `waitedMs`. */
   pauseAfter(size: number, waitedMs: number): number {
     this.#bytes += size;
     if (waitedMs < atOnceMs) return 0;
@@ -24,7 +24,7 @@ export class Gathering {
   }
 }
 
-/** During a timer, each packet still wakes the process up. Here it sleeps, and so does all its other work. */
+/** Blocks the whole process, with all its other work. During a timer, each packet would still wake it up. */
 export function standStill(milliseconds: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
 }

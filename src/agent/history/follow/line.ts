@@ -12,7 +12,7 @@ import { etcdError } from '../../../etcd/grpc-errors.ts';
 import { Gathering } from './gathering.ts';
 import type { Pause } from './listener.ts';
 
-/** Longer than an election. After this, another member gets its turn. */
+/** The timeout of a call, longer than an election. After it, another member is tried. */
 export const answerMs = 3_000;
 
 /** As the beginning and the end of a range: all keys. */
@@ -37,7 +37,7 @@ export class Line implements Disposable {
     return new Call(this.#at, this.#connection, Date.now() + milliseconds);
   }
 
-  /** No cheap call tells the last compaction. A read at a revision fails below it. */
+  /** Whether this revision is compacted, found by a read at it: no cheap call tells the last compaction. */
   async hasForgotten(revision: bigint): Promise<boolean> {
     try {
       await this.call().ask(KV.method.range, { key: zero, countOnly: true, serializable: true, revision });
@@ -55,7 +55,7 @@ export class Line implements Disposable {
       `/${Watch.typeName}/${Watch.method.watch.name}`,
       (request: WatchRequest) => Buffer.from(toBinary(WatchRequestSchema, request)),
       (bytes) => ({ answer: fromBinary(WatchResponseSchema, bytes), size: bytes.length }),
-      // Without the wish for a leader, a member that is cut off from the others is silent for ever.
+      // Without requiring a leader, a member that is cut off from the others is silent for ever.
       this.call().streamMetadata(true),
     );
     this.#cancel = () => stream.cancel();
@@ -83,7 +83,7 @@ export class Line implements Disposable {
     throw new EtcdError('Unavailable', 'the member has ended the watch');
   }
 
-  /** A look at 100,000 leases needs 3,000 rounds of calls. They must not each wait for a pause that stops the process. */
+  /** Pauses the watch, with a timer if other calls are active: a poll of 100,000 leases needs 3,000 rounds, which must not each wait for a blocking pause. */
   async #pause(milliseconds: number, pause: Pause): Promise<void> {
     const isQuiet = !this.#hasCalled;
     this.#hasCalled = false;

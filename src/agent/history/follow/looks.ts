@@ -1,4 +1,4 @@
-// What a watch does not carry: leases without keys and their end, compactions, users and roles, and hashes. Each look tells what has changed.
+// Polls what a watch does not carry: leases without keys and their end, compactions, users and roles, and hashes. Each poll emits what has changed.
 import { readAuth, readAuthStatus } from '../../../etcd/auth-calls.ts';
 import type { AuthEntry } from '../../../etcd/auth.ts';
 import type { DataHash } from '../../../etcd/etcd.ts';
@@ -12,10 +12,10 @@ import type { Line } from './line.ts';
 import type { Source } from './source.ts';
 import type { Tail } from './tail.ts';
 
-/** So many looks pass between two lists of all leases. */
+/** So many polls pass between two entries that list all leases. */
 const restateLooks = 60;
 
-/** Without AuthStatus, no number tells a change of users. Reading all of them costs an entry in the raft log for each user and role. */
+/** How often users are read without AuthStatus, where no number tells a change. Reading all of them costs an entry in the raft log for each user and role. */
 const blindAuthMs = 10_000;
 
 const authMs = 30_000;
@@ -24,7 +24,7 @@ export class Looks {
   readonly #tail: Tail;
   readonly #line: Line;
   #leaseLooks = 0;
-  /** The first revision is never compacted away by itself. */
+  /** The last known compact revision. The first revision is never compacted away by itself. */
   #compacted = 1n;
   #auth: { readonly entries: readonly AuthEntry[]; readonly version: string | undefined } | undefined;
   /** The log of etcd has nothing new about users up to here. */
@@ -56,7 +56,7 @@ export class Looks {
     if (isRestated) tail.tell([{ kind: 'Leases', leases: [...tail.leases.keys()] }]);
   }
 
-  /** One call if nothing has changed, and otherwise a search. */
+  /** Emits a new compaction. One call if nothing has changed, and otherwise a binary search. */
   async atCompaction(): Promise<void> {
     if (!(await this.#line.hasForgotten(this.#compacted))) return;
     let [low, high] = [this.#compacted, await this.#line.call().catchUp()];
@@ -75,7 +75,7 @@ export class Looks {
     this.#tail.tell([{ kind: 'Compaction', limit }]);
   }
 
-  /** Each question about users is an entry in the log of etcd. So a cluster that nobody changes gets none. `isLast`: the follower stops afterwards. */
+  /** Emits a change of users and roles. Each request about them is an entry in the raft log, so an idle cluster gets none. `isLast`: the stream stops next. */
   async atAuth(isLast: boolean): Promise<void> {
     const { raftIndex } = await this.#line.call().status();
     if (raftIndex <= this.#authIndex) return;
@@ -85,7 +85,7 @@ export class Looks {
     if (isUnchanged || (await this.#tellAuth(version))) this.#authIndex = raftIndex + 1n;
   }
 
-  /** Reads all users, and tells a change. False: somebody is changing them. */
+  /** Reads all users, and emits a change. False: somebody is changing them. */
   async #tellAuth(version: string | undefined): Promise<boolean> {
     const entries = await this.#steadyAuth();
     this.#authReadAt = performance.now();
@@ -101,7 +101,7 @@ export class Looks {
     return status && `${status.enabled} ${status.authRevision}`;
   }
 
-  /** No call reads all users at one moment. Undefined: somebody is changing them. */
+  /** Reads users and roles, twice if they have changed: no call reads them atomically. Undefined: somebody is changing them. */
   async #steadyAuth(): Promise<readonly AuthEntry[] | undefined> {
     const read = async () => {
       const call = this.#line.call(authMs);
@@ -120,7 +120,7 @@ export class Looks {
     }
   }
 
-  /** A member answers no client while it reads all keys. So a follower does that, and a leader only if it is alone and small. */
+  /** Emits a HashKV. A member answers no client while it reads all keys. So a follower does that, and a leader only if it is alone and small. */
   async atHash(source: Pick<Source, 'connectToFollower'>): Promise<void> {
     const { leader, dbSize } = await this.#line.call().status();
     using follower = await source.connectToFollower(this.#line, leader);

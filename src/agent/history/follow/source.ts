@@ -24,9 +24,10 @@ interface Voter {
   readonly url: string;
 }
 
-/** The default of 64 KiB makes the member wait for us. */
+/** A larger flow control window: the default of 64 KiB makes the member wait for us. */
 const window = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
+/** Opens connections to the members of the etcd cluster whose changes are streamed. */
 export class Source {
   readonly #settings: SourceSettings;
   readonly #session = new Session();
@@ -38,7 +39,7 @@ export class Source {
     this.#settings = settings;
   }
 
-  /** To a voter that has a leader. Tries each address once. */
+  /** Connects to a voter that has a leader. Tries each address once. */
   async connect(): Promise<Line> {
     const urls = (isLeft: boolean) => this.#voters.filter(({ id }) => (id === this.#left) === isLeft).map(urlOf);
     const line = await this.#first([...urls(false), ...this.#settings.endpoints, ...urls(true)]);
@@ -46,7 +47,7 @@ export class Source {
     return line;
   }
 
-  /** To a follower, and if possible not to this one. Undefined if the cluster has none. */
+  /** Connects to a raft follower, if possible another member than `beside`. Undefined if the cluster has none. */
   async connectToFollower(beside: Line, leader: bigint): Promise<Line | undefined> {
     await this.#learnMembers(beside);
     const followers = this.#voters.filter(({ id }) => id !== leader);
@@ -99,6 +100,6 @@ export class Source {
 
 const urlOf = ({ url }: Voter): string => url;
 
-/** Waiting does not help: somebody has to correct a certificate, a user or an address. */
+/** Whether retrying is of no use: somebody has to correct a certificate, a user or an address. */
 export const isRefusal = ({ code }: EtcdError): boolean =>
   ['ConnectionEnded', 'WrongMember', 'UserRequired', 'Refused'].includes(code);

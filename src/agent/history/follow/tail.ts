@@ -13,23 +13,24 @@ import type { Transaction } from './transactions.ts';
 /** A watch that has a transaction to send is never silent for so long. */
 const silenceMs = 30_000;
 
-/** For a lease that has ended before the follower could ask. */
+/** The TTL that is recorded for a lease that has ended before its own could be read. */
 const unknownTTL = 60n;
 
 const callsAtOnce = 32;
 
 type Told = Content & { readonly revision: bigint };
 
+/** Turns the watch on one connection into entries, after verifying that it continues the known position. */
 export class Tail {
   readonly line: Line;
-  /** The leases that the listener has heard of on this connection: the TTL of each, and the last revision that named it. */
+  /** The leases that the listener has received on this connection: the TTL of each, and the last revision that named it. */
   readonly leases = new Map<bigint, { readonly ttl: bigint; readonly named: bigint }>();
   position: Position;
   readonly #listener: Listener;
   readonly #salt: string;
   readonly #signal: AbortSignal;
   readonly #progress = new EventEmitter();
-  /** The source has the same last transaction. Before that, the listener hears nothing. */
+  /** The source has the same last transaction. Before that, the listener gets nothing. */
   #isSame = false;
 
   /** `signal`: the connection has ended. */
@@ -41,7 +42,7 @@ export class Tail {
     this.#signal = signal;
   }
 
-  /** Ends only with an error. */
+  /** Runs the watch. Ends only with an error. */
   async watch(): Promise<void> {
     const start = this.position.revision;
     // A watch from a revision that the member does not have yet waits without a word.
@@ -52,17 +53,17 @@ export class Tail {
     await Promise.all([this.#read(start), this.#expectFirst()]);
   }
 
-  /** Resolves when the listener has heard this revision. */
+  /** Resolves when the listener has received this revision. */
   async reached(revision: bigint, signal = this.#signal): Promise<void> {
     while (!this.#isSame || this.position.revision < revision) await once(this.#progress, 'progress', { signal });
   }
 
-  /** A linearizable read. Resolves when the listener has heard all writes that were acknowledged before. */
+  /** Makes a linearizable read, and resolves when the listener has received all writes that were acknowledged before. */
   async caughtUp(): Promise<void> {
     await this.reached(await this.line.call().catchUp());
   }
 
-  /** What makes no revision. Wait for `caughtUp` first: a restore skips an entry with a lower revision than its snapshot. */
+  /** Delivers entries that make no revision. Call `waitUntilCaughtUp` first: a restore skips an entry with a lower revision than its snapshot. */
   tell(contents: readonly Content[]): void {
     const { revision } = this.position;
     this.#pass(
@@ -71,7 +72,7 @@ export class Tail {
     );
   }
 
-  /** A watch does not carry the TTL of a lease. */
+  /** Looks up the granted TTLs of leases, which a watch does not carry. */
   async ttlsOf(leases: readonly bigint[]): Promise<ReadonlyMap<bigint, bigint>> {
     const [ttls, all] = [new Map<bigint, bigint>(), [...new Set(leases)]];
     const ask = async (ID: bigint): Promise<bigint> =>

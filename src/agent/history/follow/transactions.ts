@@ -13,7 +13,7 @@ export interface Transaction {
 const noValue = create(KeyValueSchema);
 const valueOf = ({ kv }: Event): KeyValue => kv ?? noValue;
 
-/** Adds to the last one of `transactions` if that has the same revision. */
+/** Appends events to `transactions`, one transaction for each revision. Adds to the last one if that has the same revision. */
 export function gather(transactions: Transaction[], events: readonly Event[]): void {
   for (const event of events) {
     const [last, revision] = [transactions.at(-1), valueOf(event).modRevision];
@@ -46,7 +46,7 @@ export const leasesOf = ({ events }: Transaction): readonly bigint[] =>
 
 const nothing = '0'.repeat(8);
 
-/** Of a part that has no transaction yet. */
+/** The digest of a generation that has no transaction yet. */
 export const noDigest = `${nothing}${nothing}`;
 
 /**
@@ -66,6 +66,7 @@ export function digestOf({ events }: Transaction, salt: string): string {
   return `${half(left.map(([, event]) => event))}${half(events)}`;
 }
 
+/** Whether the transaction with this digest has left any value, rather than only deleting keys. */
 export const hasLeftValues = (digest: string): boolean => !digest.startsWith(nothing);
 
 export const haveLeftTheSame = (a: string, b: string): boolean => a.slice(0, 8) === b.slice(0, 8);

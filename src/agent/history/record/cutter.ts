@@ -1,10 +1,10 @@
-// Cuts what a follower tells into segments, and gives each its time. Knows neither a store nor a timer.
+// Batches the entries of a change stream into segments, and gives each its time. Knows neither a store nor a timer.
 import type { Batch } from '../chain.ts';
 import type { Entry } from '../entry.ts';
 import { maxClockStepMs, type Position } from '../follow/listener.ts';
 import type { Span } from '../names.ts';
 
-/** A transaction is late if the recorder hears of it so long after its last linearizable read. */
+/** A transaction is late if the recorder receives it so long after its last linearizable read. */
 export const lateMs = 5_000;
 
 /** A quiet cluster gets an empty segment so often, which says that the history is complete until then. */
@@ -24,7 +24,7 @@ export class Cutter {
   #entries: Entry[] = [];
   #bytes = 0;
   #late: Span | undefined;
-  /** Of the last segment. */
+  /** The revision and time of the last segment. */
   #cut: { readonly revision: bigint; readonly time: number };
   /** The history should reach this time. */
   #wanted = 0;
@@ -33,7 +33,7 @@ export class Cutter {
   /** The clock went back, and no linearizable read has followed yet. */
   #isAfterClockStep = false;
 
-  /** `position.time`: what the part is complete for. `latest`: its entries can have later times, up to this one. */
+  /** `position.time`: what the generation is complete for. `latest`: its entries can have later times, up to this one. */
   constructor(position: Position, member: string, take: (batch: Batch) => void, latest = position.time) {
     this.#latest = latest;
     this.#position = position;
@@ -67,7 +67,7 @@ export class Cutter {
     if (this.#bytes >= mostBytes) this.cut();
   }
 
-  /** `now`: a read takes a while, and the clock can have gone back meanwhile. */
+  /** Notes that all writes before `time` were received. `now`: a read takes a while, and the clock can have gone back meanwhile. */
   complete(time: number, now = time): void {
     this.#readClock(now);
     if (time > now) return;
@@ -75,7 +75,7 @@ export class Cutter {
     this.#complete = Math.max(this.#complete, time);
   }
 
-  /** After a step back, times follow the new clock at once. Waiting for the old time would leave all writes until then without a time. */
+  /** Detects a backward clock step. Times then follow the new clock at once: waiting for the old time would leave all writes until then without a time. */
   #readClock(now: number): void {
     if (this.#latest - now <= maxClockStepMs) {
       this.#latest = Math.max(this.#latest, now);
@@ -90,19 +90,19 @@ export class Cutter {
     this.cut();
   }
 
-  /** A snapshot is a base only when a segment has passed its end. */
+  /** Asks for a segment that reaches this time, even an empty one: a snapshot is a base only when a segment has passed its end. */
   reach(time: number): void {
     this.#wanted = Math.max(this.#wanted, time);
   }
 
-  /** Once in each interval. */
+  /** Emits a segment if there are entries, a requested time is reached, or an idle minute has passed. Called once in each interval. */
   cutIfDue(): void {
     const { time } = this.#cut;
     const isWanted = time < this.#wanted && this.#wanted <= this.#complete;
     if (this.#entries.length > 0 || isWanted || this.#complete - time >= quietMs) this.cut();
   }
 
-  /** Before the end. */
+  /** Emits what is left, before the generation or the recorder ends. */
   cutRest(): void {
     if (this.#entries.length > 0 || this.#complete > this.#cut.time) this.cut();
   }

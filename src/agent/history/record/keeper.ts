@@ -1,4 +1,4 @@
-// Knows what the store has of the history, and deletes what is older than `keep`. Others can delete, too, so it lists again now and then.
+// Tracks what the store has of the history, and deletes what is older than `keep`. Others can delete, too, so it lists again now and then.
 // Danger avoided: the recorder deletes the history of another cluster with the same name, or what a running restore still reads.
 import { same } from '../../../values/same.ts';
 import { Failure } from '../../failure.ts';
@@ -15,7 +15,7 @@ import { expiredHours } from './retention.ts';
 import { resumePoint } from './resume.ts';
 import { exactly } from './state.ts';
 
-/** More IDs would make each line of the log too long. */
+/** The most snapshot IDs to report. More would make each line of the log too long. */
 const maxSnapshotIDs = 1_000;
 
 const deletesAtOnce = 8;
@@ -27,9 +27,9 @@ const deletesAtOnce = 8;
 export const graceMs = 3_600_000;
 
 export class Keeper {
-  /** Of the member that the recorder follows. */
+  /** The version of the member that the recorder follows. */
   etcdVersion: string | undefined;
-  /** Of all parts of this cluster ID that the store had at the start. */
+  /** The latest `begin` of all generations of this cluster ID that the store had at the start. */
   latestBegin = 0;
   storedSnapshots: StoredSnapshots | undefined;
   readonly #shelf: Shelf;
@@ -51,7 +51,7 @@ export class Keeper {
     this.#task = task;
   }
 
-  /** Undefined before the first list. */
+  /** The last listing, with the runs that were stored since. Undefined before the first list. */
   get listing(): Listing | undefined {
     if (this.#listing === undefined) return undefined;
     const listed = new Set(this.#listing.runs.map(({ end }) => end.hash));
@@ -68,13 +68,13 @@ export class Keeper {
     return this.#hours.length;
   }
 
-  /** Until a member has answered, the version is that of the newest snapshot. */
+  /** The keys and etcd version that a restore would have. Until a member has answered, the version is that of the newest snapshot. */
   get abilities(): Abilities {
     const newest = this.#listing?.snapshots.find(({ manifest }) => manifest.cluster.id === this.#task.cluster.id);
     return { keyChanges: this.#keyChanges, version: this.etcdVersion ?? (newest && writtenBy(newest.manifest)) };
   }
 
-  /** The segment that this recorder continues. Usually needs three lists, however long the history is. */
+  /** Marks divergent members, and resolves to the run that this recorder continues. Usually needs three lists, however long the history is. */
   async start(): Promise<Run | undefined> {
     const { hours, voids } = await this.#index();
     const own = hours.filter(({ part }) => part.clusterID === this.#task.cluster.id);
@@ -126,7 +126,7 @@ export class Keeper {
     return snapshots;
   }
 
-  /** One hour in each call, and its oldest segments first: what a stop leaves is still a chain. */
+  /** Deletes one expired hour whose grace period is over, its oldest segments first: what a stop leaves is still a chain. */
   async deleteOld(): Promise<void> {
     this.#noteExpired();
     const [due] = [...this.#expired].find(([, since]) => this.#now() - since >= graceMs) ?? [];
@@ -159,7 +159,7 @@ export class Keeper {
     };
   }
 
-  /** Only of the cluster IDs that this EtcdCluster has had. */
+  /** The index, with only the hours and key changes of the cluster IDs that this EtcdCluster has had. */
   async #index(): Promise<Index> {
     const index = await this.#shelf.index();
     if (index.hasNewerFormat) {
@@ -173,7 +173,9 @@ export class Keeper {
     return { ...index, hours, keyChanges: index.keyChanges.filter(({ clusterID }) => own.includes(clusterID)) };
   }
 
-  /** Resolves to all changes of keys. Only a recorder that starts overrules a later marker: a stale one has the old keys. */
+  /**
+   * Writes a marker if the keys have changed, and resolves to all changes. Only a recorder that starts overrules a later marker: a stale one has the old keys.
+   */
   async #markKeys(marked: readonly KeyChange[]): Promise<readonly KeyChange[]> {
     const { cluster, recipients } = this.#task;
     const keys = keySetOf(recipients);
@@ -185,7 +187,7 @@ export class Keeper {
     return [...marked, change];
   }
 
-  /** The time of the marker lies behind all segments so far, also if an earlier recorder had a clock that was ahead. */
+  /** Writes an invalidation marker for each new divergent member. Its time is after all segments so far, also if an earlier recorder's clock was ahead. */
   async #markDivergent(voids: readonly Void[], hours: readonly Hour[]): Promise<void> {
     const { cluster, divergent } = this.#task;
     const isMarked = ({ id, equalRevision }: RecordTask['divergent'][number]): boolean =>

@@ -1,5 +1,5 @@
-// The task `Record`. A follower tells the entries of the cluster, a cutter makes segments of them, and uploads bring those into the store.
-// Beside that, a keeper lists and deletes. The store is the only memory: a new recorder goes on behind the last segment.
+// The task `Record`: continuous backup. A `ChangeStream` delivers the entries of the cluster, a `SegmentBatcher` makes segments of them, and an `UploadQueue`
+// stores those. Beside that, a `RetentionManager` lists and deletes. The store is the only state: a new recorder resumes after the last segment.
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Identity } from '../../../etcd/credentials.ts';
 import { fromHex } from '../../../etcd/endpoint.ts';
@@ -22,7 +22,7 @@ import { Succession } from './succession.ts';
 import { Troubles } from './troubles.ts';
 import { Uploads } from './uploads.ts';
 
-/** Milliseconds. */
+/** The intervals of the recorder, in milliseconds. */
 export interface Pace extends FollowerPace {
   /** Between two lines of the log. */
   readonly lineMs: number;
@@ -41,10 +41,10 @@ export const usualPace: Pace = {
   againMs: 2_000,
 };
 
-/** Of segments that wait for the store: hours of 200 writes a second, if they are as alike as those of Kubernetes. */
+/** The memory for segments that wait for the store: hours of 200 writes a second, if they are as alike as those of Kubernetes. */
 export const usualWaitingBytes = 16 * 2 ** 20;
 
-/** A member that hangs must not keep the store from getting what the recorder has. */
+/** How long the last poll can take at shutdown. A member that hangs must not keep the store from getting what the recorder has. */
 const lastLookMs = 2_000;
 
 export interface RecordTools {
@@ -93,7 +93,7 @@ export class Recorder {
     });
   }
 
-  /** Resolves after `stopping`, when the store has everything. */
+  /** Records until `stopping`, and resolves when the store has everything. */
   async run(): Promise<void> {
     const { pace, stopping } = this.#tools;
     const reporting = setInterval(() => this.#report(), pace.lineMs);
@@ -120,13 +120,16 @@ export class Recorder {
     }
   }
 
-  /** A store that needs longer than the interval gets larger segments. With more of them, the recorder would never catch up. */
+  /**
+   * Flushes only while no upload waits. So a store that needs longer than the interval gets larger segments: with more of them, the recorder would never catch
+   * up.
+   */
   #cutIfFree(): void {
     this.#isDue = !this.#uploads.isEmpty;
     if (!this.#isDue) this.#cutter?.cutIfDue();
   }
 
-  /** Never goes back, unless the clock has. */
+  /** Advances `#completeTime`. It never goes back, unless the clock has. */
   #completeFor(time: number): void {
     this.#completeTime = this.#completeTime > Date.now() ? time : Math.max(this.#completeTime, time);
   }
@@ -150,7 +153,7 @@ export class Recorder {
     const listener: Listener = {
       begin: (cause, position, member) => {
         this.#cutter?.cutRest();
-        // Parts are ordered by this time, also if the clock of this node is behind that of the last one.
+        // Generations are ordered by this time, also if the clock of this node is behind that of the last one.
         const latest = Math.max(this.#keeper.latestBegin, this.#part?.begin ?? 0, this.#cutter?.latestTime ?? 0);
         const begin = Math.max(position.time, latest + 1);
         const chain = new Chain(this.#shelf, recipients, { clusterID: cluster.id, begin, cause });
@@ -176,7 +179,7 @@ export class Recorder {
     return new Source({ clusterID: fromHex(cluster.id), endpoints, shunned, identity: this.#tools.identity });
   }
 
-  /** Ends only with the recorder. */
+  /** Lists the store and deletes expired hours, until the recorder ends. */
   async #keep(): Promise<void> {
     const [keeper, { listMs, againMs }] = [this.#keeper, this.#tools.pace];
     for (let listedAt = -Infinity; ;) {
@@ -225,14 +228,14 @@ export class Recorder {
     });
   }
 
-  /** The snapshots so far are gone, or of no use. So the operator must not wait for this recorder to find one of them. */
+  /** The time after which a new base must begin. The snapshots so far are gone, or of no use. So the operator must not wait for this recorder to find one. */
   #needsBaseSince(earliest: string | undefined): string | undefined {
     const now = Date.now();
     this.#baseMissingSince = earliest === undefined ? undefined : Math.min(this.#baseMissingSince ?? now, now);
     return earliest && exactly(Math.max(milliseconds(earliest), this.#baseMissingSince ?? 0));
   }
 
-  /** Before the first list, a line would say that nothing can be restored. */
+  /** Logs the state. Before the first list only with an error: the line would say that nothing can be restored. */
   #report(): void {
     const history = this.#state();
     this.#hasBase = history.newestBase !== undefined;

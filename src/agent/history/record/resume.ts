@@ -6,10 +6,10 @@ import type { Run } from '../runs.ts';
 import type { Shelf } from '../shelf.ts';
 import { stretchesOf } from '../stretches.ts';
 
-/** The clock of a stale recorder can be in the next hour already. */
+/** How many past hours are searched. Two, because the clock of a stale recorder can be in the next hour already. */
 const pastHoursToList = 2;
 
-/** `hours`: those of one cluster ID. Lists only the last hours with segments, and later ones that a wrong clock has named. */
+/** The run to continue, in the `hours` of one cluster ID. Lists only the last hours with segments, and later ones that a wrong clock has named. */
 export async function resumePoint(shelf: Shelf, hours: readonly Hour[]): Promise<Run | undefined> {
   const now = shelf.now();
   const runs: Run[] = [];

@@ -7,8 +7,8 @@ import { contains, intersection, union, widen } from '../spans.ts';
 import { withBases, type Base, type Stretch } from '../stretches.ts';
 
 /**
- * In the order in which they were written, whatever their names say. While nothing can be restored, nothing goes: a base possibly comes back.
- * `isUsable`: the bases that the status counts. What the others need stays too, because another version of etcd or another key opens them.
+ * The hours that retention can delete, in the order in which they were written, whatever their names say. While nothing can be restored, nothing goes: a base
+ * possibly comes back. `isUsable`: the bases that the status counts. What the others need stays too, because another version of etcd or another key opens them.
  */
 export function expiredHours(
   hours: readonly Hour[],
@@ -32,8 +32,8 @@ export function expiredHours(
 const maxPauseMs = 30 * 60_000;
 
 /**
- * Ages count from the newest segment. But a clock that jumps ahead looks like a hibernation, so a long pause counts only once a snapshot has
- * begun behind it: that has its time from the operator.
+ * The time from which ages count: that of the newest segment. But a clock that jumps ahead looks like a hibernation, so a long pause counts only once a
+ * snapshot has begun after it: that has its time from the operator.
  */
 function confirmedTime(stretches: readonly Stretch[]): number {
   const until = stretches.at(-1)?.until ?? 0;
@@ -48,7 +48,7 @@ function confirmedTime(stretches: readonly Stretch[]): number {
   return confirmed.reduce((time, span) => time + span.until - span.from, from);
 }
 
-/** An hour that a wrong clock has named too late is old as soon as a segment behind it is, by the clock that came last. */
+/** Whether an hour is older than the retention horizon. One that a wrong clock has named too late is as soon as a later segment is, by the last clock. */
 function isOld(hour: Hour, stretches: readonly Stretch[], horizon: number): boolean {
   if (hour.hour < hourAt(horizon)) return true;
   const isOfHour = (run: Run): boolean => run.hour === hour.hour;
@@ -63,7 +63,7 @@ function isOld(hour: Hour, stretches: readonly Stretch[], horizon: number): bool
 function neededRuns(stretches: readonly Stretch[], horizon: number): readonly Run[] {
   const restorable = stretches.filter(({ bases }) => bases.length > 0);
   const kept = restorable.filter((stretch) => stretch.times.until >= horizon || stretch === restorable.at(-1));
-  // Without its first part, a timeline would count as a continuation of the one before.
+  // Without its first generation, a timeline would count as a continuation of the one before.
   const firstParts = stretches.filter(
     ({ part, timeline }) =>
       part.begin === timeline.begin &&
@@ -75,7 +75,7 @@ function neededRuns(stretches: readonly Stretch[], horizon: number): readonly Ru
   ];
 }
 
-/** From the base of the oldest moment that is kept. */
+/** The runs from the base of the oldest point in time that is kept. */
 function fromBase({ bases, runs, periods }: Stretch, horizon: number): readonly Run[] {
   const base = bases.findLast(({ from }) => from <= horizon) ?? bases[0];
   if (base === undefined) return runs;

@@ -15,7 +15,10 @@ type Stored = Omit<HistoryState, 'time' | 'completeTime' | 'replacedBy' | 'troub
 
 export const exactly = (time: number): string => new Date(time).toISOString();
 
-/** `clusterID`: of the cluster that runs. `expired`: folders of hours that are outside of the range, but still need their base. */
+/**
+ * The part of the recorder's report that follows from a listing. `clusterID`: of the cluster that runs. `expired`: folders of hours that are outside of the
+ * reported range, but still need their base.
+ */
 export function storedStateOf(
   listing: Listing,
   clusterID: string,
@@ -55,7 +58,10 @@ const startOf = ({ manifest }: Base): number => milliseconds(manifest.startTime)
 
 const exactSpan = ({ from, until }: Span) => ({ from: exactly(from), until: exactly(until) });
 
-/** A restore sees the expired hours too, until they are deleted. They can put a time in doubt. Without `kept`, none has expired. */
+/**
+ * The recovery windows that hold both with and without the expired hours. A restore sees those until they are deleted, and they can put a time in doubt.
+ * Without `kept`, none has expired.
+ */
 function inBoth(kept: readonly Stretch[] | undefined, stored: readonly Stretch[]): readonly RecoveryWindow[] {
   const windows = recoveryWindows(stored);
   const all = union(windows);

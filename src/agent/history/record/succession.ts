@@ -9,8 +9,9 @@ import { readSuccessor, writeSuccessor } from '../replaced.ts';
 import type { Shelf } from '../shelf.ts';
 import type { Troubles } from './troubles.ts';
 
+/** Writes and polls replaced.json, and fences the recorded cluster while that file names a successor. */
 export class Succession {
-  /** What the store says. */
+  /** The cluster that has taken over, as the store says. */
   found: Successor | undefined;
   readonly #shelf: Shelf;
   readonly #clusterID: string;
@@ -27,12 +28,12 @@ export class Succession {
     this.found = await readSuccessor(this.#shelf, this.#clusterID, this.found);
   }
 
-  /** After each upload, and each list. Neither waits for the look. */
+  /** Triggers a poll, without waiting for it. Called after each upload and each list. */
   lookSoon(): void {
     this.#due.resolve();
   }
 
-  /** Ends only with the recorder. */
+  /** Keeps the file and the fence up to date, until the recorder ends. */
   async keep(source: Source, troubles: Troubles): Promise<void> {
     for (;;) {
       this.#due = Promise.withResolvers();
@@ -48,7 +49,7 @@ export class Succession {
     [this.found, this.#toWrite] = [this.#toWrite, undefined];
   }
 
-  /** Each attempt reads the file again: a person can have deleted it while no member ran. */
+  /** Fences the cluster if it has a successor. Each attempt reads the file again: a person can have deleted it while no member ran. */
   async #fence(source: Source): Promise<void> {
     if (this.found !== undefined) await this.look();
     if (this.found === undefined) return;

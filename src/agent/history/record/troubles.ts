@@ -5,11 +5,12 @@ import { Failure, wordsOf } from '../../failure.ts';
 import { isRefusal } from '../follow/source.ts';
 import type { HistoryState } from '../../protocol/record-task.ts';
 
-/** What loses writes comes first. */
+/** The activities of the recorder, by the severity of their failure. What loses writes comes first. */
 const works = ['packing', 'writing', 'marking', 'following', 'fencing', 'listing', 'reading', 'deleting'] as const;
 
 type Work = (typeof works)[number];
 
+/** The current error of each activity of the recorder. */
 export class Troubles {
   readonly #now = new Map<Work, { readonly error: unknown; readonly since: number }>();
   readonly #againMs: number;
@@ -29,7 +30,7 @@ export class Troubles {
     this.#now.delete(work);
   }
 
-  /** Tries until it works. After the end, it never resolves. */
+  /** Retries until it works, and records the error meanwhile. Once the recorder has ended, it never resolves. */
   async outlast<T>(work: Work, attempt: () => Promise<T>): Promise<T> {
     while (!this.#ended.aborted) {
       try {
@@ -44,7 +45,7 @@ export class Troubles {
     return Promise.withResolvers<T>().promise;
   }
 
-  /** An election or the restart of a member is no trouble. */
+  /** The error to report. One of the change stream counts only after `passingMs`: an election or the restart of a member is no problem. */
   worst(passingMs: number): HistoryState['trouble'] {
     const [trouble] = works.flatMap((work) => {
       const { error, since = Infinity } = this.#now.get(work) ?? {};

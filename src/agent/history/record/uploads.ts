@@ -54,7 +54,7 @@ export class Uploads {
     while (this.#bytes >= this.#mostBytes) await once(this.#changes, 'stored');
   }
 
-  /** The store has all that was added. */
+  /** Resolves when the store has all that was added. */
   async done(): Promise<void> {
     await this.#putting;
   }
