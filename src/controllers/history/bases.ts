@@ -1,4 +1,4 @@
-// Takes the snapshots that a history needs, and deletes them when it no longer does. Any whole snapshot in the same folder counts. Pure.
+// Takes the base snapshots that a history needs, and deletes them when it no longer does. Any complete snapshot in the same folder counts. Pure.
 import { startIn } from '../../agent/protocol/names.ts';
 import type { HistoryState } from '../../agent/protocol/record-task.ts';
 import type { EtcdSnapshot } from '../../crd/schema/etcdsnapshot.ts';
@@ -32,7 +32,7 @@ export function baseSteps(o: ObservedHistory): readonly BaseStep[] {
   return snapshot === undefined ? [] : [{ kind: 'DeleteBase', snapshot }];
 }
 
-/** A store that refuses one deletion holds up the others only for a while. */
+/** Whether its deletion began in the last 30 s. A store that refuses one deletion holds up the others only for that long. */
 const isBeingDeleted = ({ metadata }: EtcdSnapshot, now: number): boolean =>
   now - milliseconds(metadata?.deletionTimestamp ?? '') < 30_000;
 
@@ -57,6 +57,7 @@ function isOnItsWay({ cluster }: ObservedHistory, snapshot: EtcdSnapshot): boole
   return isRunning && place !== undefined && isBeside(cluster, place) && hasKeysOfHistory(cluster, snapshot);
 }
 
+/** A reason to take a new base snapshot. */
 interface Need {
   /** Only a snapshot that began at this time or later helps; milliseconds since the epoch. */
   readonly since: number;
@@ -75,7 +76,7 @@ function needsOf(o: ObservedHistory): readonly Need[] {
   ];
 }
 
-/** The first base follows the start of the recorder. Otherwise etcd can compact the writes between the two. */
+/** Whether the first base must still wait for the recorder to start. Otherwise etcd can compact the writes between the two. */
 function isStarting(o: ObservedHistory): boolean {
   if (saidOfCluster(o)?.newestBase !== undefined) return false;
   const pod = recorderOf(o);
@@ -89,13 +90,13 @@ function askedSince({ needsBaseSince, newestBase }: Partial<HistoryState> = {}):
   return isLong ? [newestBase.time] : [];
 }
 
-/** Compressed. Large values need 5 minutes at 10 MB a second. */
+/** The most compressed bytes of writes after a base. Large values need 5 minutes to replay at 10 MB a second. */
 const mostBytes = 3e9;
 
-/** As in the status of an EtcdSnapshot. */
+/** The time rounded down to seconds, as in the status of an EtcdSnapshot. */
 const wholeSeconds = (time: string): number => Math.floor(milliseconds(time) / 1000) * 1000;
 
-/** If the recorder does not find a snapshot, another one follows, after a pause that doubles up to 5 hours. */
+/** Whether a snapshot meets the need. If the recorder does not find it, another one follows, after a back-off that doubles up to 5 hours. */
 function isMet(o: ObservedHistory, { since, isOfRecorder }: Need): boolean {
   const known = isOfRecorder && saidOfCluster(o)?.newestBase?.manifest;
   const ends = [...o.bases, ...o.others]
@@ -108,7 +109,7 @@ function isMet(o: ObservedHistory, { since, isOfRecorder }: Need): boolean {
 
 const firstPauseMs = 300_000;
 
-/** Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create the same one. */
+/** The next base. Without an owner: the history outlives its cluster. The name follows from the other bases, so two operators create the same one. */
 function baseOf({ cluster, bases }: ObservedHistory): EtcdSnapshot {
   const { namespace = '', name = '', uid } = cluster.metadata ?? {};
   const suffix = hash([uid, bases.map(({ metadata }) => metadata?.uid ?? '').toSorted()]).slice(0, 7);
@@ -129,7 +130,7 @@ function baseOf({ cluster, bases }: ObservedHistory): EtcdSnapshot {
   };
 }
 
-/** The oldest first. The last failure stays: it says what is wrong. */
+/** Expired and failed bases, the oldest first. The last failure stays: it says what is wrong. */
 function unneeded(o: ObservedHistory): readonly EtcdSnapshot[] {
   const all = o.bases.toSorted((a, b) => takenAt(a) - takenAt(b)).slice(0, -1);
   const isFailure = (each: EtcdSnapshot): boolean => each.status?.result === 'Failed' && !isNotedAsSought(each);
@@ -139,8 +140,8 @@ function unneeded(o: ObservedHistory): readonly EtcdSnapshot[] {
 }
 
 /**
- * Danger avoided: the oldest writes lose their base. So the recorder must have moved on to a later one, and the status too. The age counts
- * from the newest write in the store: while nothing new is stored, nothing is deleted.
+ * Whether a base is past its retention. Danger avoided: the oldest writes lose their base. So the recorder must have moved on to a later one, and the status
+ * too. The age counts from the newest write in the store: while nothing new is stored, nothing is deleted.
  */
 function isExpired(o: ObservedHistory, snapshot: EtcdSnapshot): boolean {
   const { oldestBase, until = '' } = saidForSpec(o) ?? {};

@@ -3,10 +3,10 @@
 import { milliseconds } from '../../values/time.ts';
 import type { ObservedHistory } from './observed.ts';
 
-/** Reading a log takes a while on a busy API server. */
+/** The tolerated skew. Reading a log takes a while on a busy API server. */
 const maxSkewMs = 30_000;
 
-/** Positive: the times of the recorder are ahead. Undefined: the clocks agree, as far as the operator can tell. */
+/** The skew of the recorder's clock. Positive: it is ahead. Undefined: the clocks agree, as far as the operator can tell. */
 export function clockSkewMs({ now, heard }: ObservedHistory): number | undefined {
   if (heard === undefined) return undefined;
   const { time, completeTime = time } = heard.state;

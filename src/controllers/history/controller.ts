@@ -1,4 +1,5 @@
-// Starts the controller of histories. For each cluster with `backup.history` it keeps a recorder, takes bases, and tells how far the store is.
+// Starts the controller of histories (continuous backup). For each cluster with `backup.history` it keeps a recorder, takes base snapshots, and reports the
+// recovery window.
 import { etcdClusters, etcdSnapshots, etcdSnapshotSchedules } from '../../crd/kinds.ts';
 import { labels } from '../../crd/labels.ts';
 import type { Scope } from '../../kube/kube.ts';
@@ -61,7 +62,7 @@ export function startHistories(options: HistoryOptions): Controller {
   return loop;
 }
 
-/** Trials, schedules and snapshots start no pass: their watches only say that the next one must read them. */
+/** The watches in one scope. Trials, schedules and snapshots start no reconcile: their watches only say that the next one must read them. */
 const watchesIn = (scope: Scope): readonly Watched[] => [
   { kind: etcdClusters, scope },
   ...[pods, configMaps].map((kind) => ({ kind, scope: { ...scope, labels: { [labels.name]: historyAppName } } })),
@@ -70,6 +71,6 @@ const watchesIn = (scope: Scope): readonly Watched[] => [
   { kind: etcdSnapshotSchedules, scope, optional: true },
 ];
 
-/** Undefined for a cluster without a history, which gets no pass. Other changes wait for the next pass, at most 5 s. */
+/** The fields whose change starts a reconcile at once. Other changes wait at most 5 s. Undefined for a cluster without a history, which gets none. */
 const whatCounts = ({ metadata, spec, status }: Changed): string | undefined =>
   spec?.backup?.history && JSON.stringify([metadata?.uid, metadata?.generation, status?.clusterID]);

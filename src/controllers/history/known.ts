@@ -4,7 +4,7 @@ import type { BackupStatus } from '../../crd/schema/history.ts';
 import { replacementNote } from '../../crd/helpers/replacement.ts';
 import type { ObservedHistory } from './observed.ts';
 
-/** Somebody can have deleted the note. */
+/** The backup status in the note, or else in the cluster's status: somebody can have deleted the note. */
 export const knownBackup = (o: ObservedHistory): BackupStatus =>
   historyNoteIn(o.published)?.backup ?? o.cluster.status?.backup ?? {};
 

@@ -27,7 +27,7 @@ export function markSteps(o: ObservedHistory): readonly MarkStep[] {
     .map((snapshot) => ({ kind: 'MarkData', snapshot, missingSince: isDataMissing(snapshot) ? null : rfc3339(o.now) }));
 }
 
-/** Nothing is left to mark until the snapshots in the store change. */
+/** Whether all marks agree with the store. Then nothing is left to mark until the snapshots there change. */
 export const isMarkingDone = (o: ObservedHistory): boolean => wronglyMarked(o).length === 0;
 
 function wronglyMarked(o: ObservedHistory): readonly EtcdSnapshot[] {
@@ -38,7 +38,7 @@ function wronglyMarked(o: ObservedHistory): readonly EtcdSnapshot[] {
   });
 }
 
-/** Undefined unless the snapshot is complete, and in the folder that the recorder lists. */
+/** The snapshot's ID in the store. Undefined unless it is complete, and in the folder that the recorder lists. */
 function idInFolder({ cluster }: ObservedHistory, { metadata, status }: EtcdSnapshot): string | undefined {
   const { result, location } = status ?? {};
   if (result !== 'Succeeded' || location === undefined || metadata?.deletionTimestamp !== undefined) return undefined;

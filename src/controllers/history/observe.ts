@@ -1,4 +1,4 @@
-// One observation of the history of a cluster: all reads of a pass.
+// One observation of the history of a cluster: all reads of a reconcile.
 import type { HistoryLine } from '../../agent/protocol/record-task.ts';
 import { agentContainer } from '../../agent/protocol/task.ts';
 import { briefSnapshot } from '../../crd/helpers/brief-snapshot.ts';
@@ -33,10 +33,11 @@ import { neverReuse, type Reuse } from './watched-reads.ts';
 
 export interface HistorySources extends PassSources {
   readonly agents: AgentSource;
-  /** By `namespace/name`. Without it, the range in the status is as old as the last note. */
+  /** By `namespace/name`. Without it, the recovery window in the status is as old as the last note. */
   readonly last: Cache<Remembered>;
 }
 
+/** What one reconcile of a history keeps in memory for the next. */
 export interface Remembered {
   /** Of the EtcdCluster. */
   readonly uid: string;
@@ -54,7 +55,10 @@ interface Listed {
   readonly others: readonly EtcdSnapshot[];
 }
 
-/** Undefined if the cluster does not exist or is being deleted. Kubernetes then deletes the recorder, together with the members. */
+/**
+ * Reads a cluster's recorder, bases and trials. Undefined if the cluster does not exist or is being deleted. Kubernetes then deletes the recorder, together
+ * with the members.
+ */
 export async function observeHistory(
   sources: HistorySources,
   at: Required<Name>,
@@ -91,7 +95,7 @@ async function withRecorder(
   return { ...o, others: listed?.others ?? [], ...(member && { member }) };
 }
 
-/** A new recorder needs a moment to read the store. Until then the words of the last one count, unless the new one has trouble. */
+/** Falls back on the last recorder's report while a new one still reads the store, unless the new one has an error. */
 function withHeard(o: ObservedHistory, before: Remembered | undefined): ObservedHistory {
   const { heard } = o;
   const { heard: earlier, readAt } = before ?? {};
@@ -172,7 +176,7 @@ async function volumeOf(kube: Kube, namespace: string, { spec }: EtcdCluster): P
   return { claim, isDeleted, isFor: modes.includes('ReadWriteOncePod') ? 'OnePod' : 'OneNode', sharers: items };
 }
 
-/** The recorder writes a line every 5 s, and each one has the whole state. */
+/** Reads the recorder's state from its log. It writes a line every 5 s, and each one has the whole state. */
 async function listen(
   kube: Kube,
   cluster: EtcdCluster,
@@ -191,13 +195,13 @@ async function listen(
   }
 }
 
-/** The recorder of a deleted cluster with the same name tells of another history. */
+/** Whether the Pod is a running recorder of this very cluster. That of a deleted cluster with the same name reports another history. */
 const runsFor = (cluster: EtcdCluster, pod: Pod): boolean =>
   isOwnedBy(cluster, pod) && containerAtWork(pod, [agentContainer])?.state?.running !== undefined;
 
 const isLine = (value: object): value is HistoryLine => 'history' in value && isRecord(value.history);
 
-/** A namespace can have 10,000 EtcdSnapshots. So they are read only before a base, or when the snapshots in the store change. */
+/** Lists the cluster's other EtcdSnapshots, but only before a base, or when the snapshots in the store change: a namespace can have 10,000. */
 async function withOthers(
   kube: Kube,
   o: ObservedHistory,
@@ -211,7 +215,7 @@ async function withOthers(
   return { listed, checkedIDs: isMarkingDone({ ...o, others: listed.others }) ? ids : undefined };
 }
 
-/** A list that makes a base needless counts for a while. */
+/** Lists the other snapshots if a base is due. A list that makes a base needless is reused for 30 s. */
 async function beforeBase(kube: Kube, o: ObservedHistory, earlier: Listed | undefined): Promise<Listed | undefined> {
   if (!isBaseDue(o)) return undefined;
   if (earlier !== undefined && o.now - earlier.at < 30_000 && !isBaseDue({ ...o, others: earlier.others }))

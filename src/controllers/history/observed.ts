@@ -36,6 +36,7 @@ export interface ObservedHistory {
   readonly member?: MemberSeen;
 }
 
+/** The state in the last log line of a recorder. */
 export interface Heard {
   /** The UID of the Pod. */
   readonly pod: string;
@@ -46,6 +47,7 @@ export interface Heard {
   readonly writtenAfter?: number;
 }
 
+/** The PVC that is the store of a history. */
 export interface StoreVolume {
   readonly claim: string;
   /** Who can mount it at the same time. */

@@ -1,5 +1,5 @@
-// One pass over the history of a cluster: observe → plan → act → report. The note follows the acts, so it has their refusals. Two operators
-// cannot do the same twice: a creation has a fixed name, and a deletion names the UID.
+// One reconcile of the history of a cluster: observe → plan → act → report. The note follows the acts, so it has their refusals. Two operators cannot do the
+// same twice: a creation has a fixed name, and a deletion names the UID.
 import { historyNoteKey, historyNoteName, type HistoryNote } from '../../crd/helpers/history-note.ts';
 import { etcdSnapshots } from '../../crd/kinds.ts';
 import { annotations, labels } from '../../crd/labels.ts';
@@ -22,16 +22,16 @@ import type { Refusals } from './verdict.ts';
 import type { WatchedReads } from './watched-reads.ts';
 
 export interface HistoryPorts extends PassPorts<HistorySources> {
-  /** Absent: each pass reads everything. */
+  /** Absent: each reconcile reads everything. */
   readonly reads?: WatchedReads;
   /** For the metrics. Undefined: the cluster has no history. */
   readonly onFigures: (key: string, figures: HistoryFigures | undefined) => void;
 }
 
-/** As often as the recorder writes a line. */
+/** Time between two reconciles: as often as the recorder writes a line. */
 const nextPassMs = 5_000;
 
-/** `key` is `namespace/name`. A throw makes the queue back off. */
+/** Reconciles the history of the cluster `namespace/name`. A throw makes the queue back off. */
 export async function reconcileHistory(ports: HistoryPorts, key: string): Promise<void> {
   const [namespace = '', name = ''] = key.split('/');
   const o = await observeAgainToAct(ports, { namespace, name });
@@ -52,7 +52,7 @@ const stepsOf = (o: ObservedHistory): readonly Step[] => [
   ...trialSteps(o),
 ];
 
-/** Earlier answers are good enough for the note, whose write names the resourceVersion. */
+/** Observes with cached reads, and again without them if there are steps. Cached ones are good enough for the note, whose write names the resourceVersion. */
 async function observeAgainToAct(
   { sources, reads }: HistoryPorts,
   where: Required<Name>,
@@ -64,7 +64,7 @@ async function observeAgainToAct(
   return observeHistory(sources, where);
 }
 
-/** A step that Kubernetes refuses holds up no other one. The next pass tries it again. */
+/** Executes the steps, and returns Kubernetes' refusals. A refused step holds up no other one, and the next reconcile tries it again. */
 async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: readonly Step[]): Promise<Refusals> {
   const refused: Partial<Record<Step['kind'], string>> = {};
   for (const step of steps) {
@@ -77,7 +77,7 @@ async function act({ kube, mayWrite }: HistoryPorts, namespace: string, steps: r
   return refused;
 }
 
-/** An object of somebody else can have the name, and a CRD can be missing. */
+/** Whether the error belongs in the status. Not only refusals: an object of somebody else can have the name, and a CRD can be missing. */
 const isToReport = (error: unknown): error is KubeError =>
   error instanceof KubeError &&
   (isRefusal(error) || ['AlreadyExists', 'NotFound'].includes(error.code)) &&
@@ -104,7 +104,7 @@ function execute(kube: Kube, step: Step): Promise<unknown> {
   return kube.patch(pods, at(pod), { metadata: { uid: uidOf(pod), labels: { [labels.storeVolume]: null } } });
 }
 
-/** The list of Pods can be older than the last pass. That is no failure of the trial. */
+/** Ignores AlreadyExists: the list of Pods can be older than the last reconcile. That is no failure of the trial. */
 function unlessCreated(error: unknown): void {
   if (!(error instanceof KubeError && error.code === 'AlreadyExists')) throw error;
 }
@@ -117,7 +117,7 @@ async function publish(ports: HistoryPorts, o: ObservedHistory, refused: Refusal
   for (const event of eventsOf(o, note)) ports.onNews(o.cluster, event);
 }
 
-/** With the labels of the cluster, so that its controller reads the ConfigMap together with the others. */
+/** Writes the note's ConfigMap. With the labels of the cluster, so that its controller reads it together with the others. */
 function writeNote(kube: Kube, { cluster, published }: ObservedHistory, note: HistoryNote): Promise<unknown> {
   const { name = '', uid = '' } = cluster.metadata ?? {};
   const { labels: inherited, annotations: notes = {} } = cluster.spec.inheritedMetadata ?? {};
@@ -130,7 +130,7 @@ function writeNote(kube: Kube, { cluster, published }: ObservedHistory, note: Hi
   return kube.patch(configMaps, at(published), { metadata: { ...metadata, resourceVersion }, data });
 }
 
-/** The field is removed. Nothing in the store is deleted, and no EtcdSnapshot. */
+/** Deletes recorder, trials and note after `backup.history` was removed. Nothing in the store is deleted, and no EtcdSnapshot. */
 async function stop(ports: HistoryPorts, o: ObservedHistory): Promise<void> {
   const { cluster, published } = o;
   const namespace = cluster.metadata?.namespace ?? '';

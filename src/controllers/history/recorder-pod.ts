@@ -16,7 +16,7 @@ import { besideOthers } from '../agent-pod/node.ts';
 import { agentPod, leavingDeadNodes, variantsOf, type PodVariants, type Standing } from '../agent-pod/pod.ts';
 import { earlierIDs } from '../shared/bases.ts';
 
-/** In `app.kubernetes.io/name`. */
+/** The value of `app.kubernetes.io/name` on recorders and notes. */
 export const historyAppName = 'etcd-history';
 
 export const idOf = ({ metadata: { namespace = '', name = '', uid = '' } = {} }: KubeObject) => ({
@@ -25,7 +25,7 @@ export const idOf = ({ metadata: { namespace = '', name = '', uid = '' } = {} }:
   uid,
 });
 
-/** Undefined without a history, and while the cluster has no ID: before its first member runs, and during a restore. Also for a copy. */
+/** The recorder's task. Undefined without a history, for a standby, and while the cluster has no ID: before its first member runs, and during a restore. */
 export function recordTask(cluster: EtcdCluster): RecordTask | undefined {
   const { spec, status } = cluster;
   const { namespace, name, uid } = idOf(cluster);
@@ -84,7 +84,7 @@ export const differs = (live: Pod, wanted: Pod): boolean =>
     (name) => live.metadata?.annotations?.[name] !== wanted.metadata?.annotations?.[name],
   );
 
-/** Without the label of the cluster: no Service, no PodDisruptionBudget and no rule about members sees such an object. */
+/** Metadata of an object that belongs to a cluster's history. Without the cluster's label: no Service, PodDisruptionBudget or rule about members sees it. */
 export function ownedBy({ metadata }: EtcdCluster, name: string): ObjectMeta {
   const { namespace = '', name: owner = '', uid = '' } = metadata ?? {};
   return {
@@ -95,7 +95,7 @@ export function ownedBy({ metadata }: EtcdCluster, name: string): ObjectMeta {
   };
 }
 
-/** A new Pod has the password at once. The kubelet brings it to a running one only after a minute. */
+/** Whether the recorder needs the password. A change replaces the Pod: a new one has it at once, and a running one only after a minute. */
 const logsIn = ({ spec, status }: EtcdCluster): boolean =>
   spec.tls?.client.requireCertificate === false && status?.auth?.enabled === true;
 

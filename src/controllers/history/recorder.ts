@@ -34,17 +34,17 @@ const remove = (pod: Pod): RecorderStep => ({ kind: 'DeleteRecorder', pod });
 const isWanted = (o: ObservedHistory): boolean =>
   o.cluster.spec.backup?.history !== undefined && !rests(o) && !givesWay(o) && o.volume?.isFor !== 'OnePod';
 
-/** No member runs, and the recorder has no writes that wait for the store. */
+/** Whether no recorder is needed: no member runs, and it has no writes that wait for the store. */
 export const rests = (o: ObservedHistory): boolean =>
   isHibernated(o) && saidNow(o)?.trouble?.reason.startsWith('Store') !== true;
 
-/** Members serve until they end. With a pause or a refused spec they do not end at all. */
+/** Whether the members have really stopped. They serve until then, and with a pause or a refused spec they do not stop at all. */
 const isHibernated = ({ cluster: { spec, status } }: ObservedHistory): boolean =>
   spec.size === 0 && status?.conditions?.some((c) => c.type === 'Available' && c.reason === 'Hibernated') === true;
 
 /**
- * The Pod that restores needs a node that suits a member, and that of the recorder possibly does not. Without a recorder it gets any node, and
- * the next recorder follows. For a minute only: the Pod can lack something else, and etcd keeps writes for five.
+ * Whether the recorder must free the store's volume for an unschedulable restore Pod. That needs a node that suits a member, and the recorder's possibly does
+ * not. Without a recorder it gets any node, and the next recorder follows. For a minute only: the Pod can lack something else, and etcd keeps writes for five.
  */
 export const givesWay = ({ volume, now }: ObservedHistory): boolean =>
   (volume?.sharers ?? []).some(
@@ -63,8 +63,8 @@ function wantedRecorder(o: ObservedHistory): PodVariants | undefined {
 }
 
 /**
- * A Pod on a dead node keeps its name until the node returns or is deleted, and the operator never deletes by force. If that Pod still runs,
- * two recorders store the same writes, which does no harm.
+ * A name that no recorder has. A Pod on a dead node keeps its name until the node returns or is deleted, and the operator never deletes by force. If that Pod
+ * still runs, two recorders store the same writes, which does no harm.
  */
 function freeName({ cluster, recorders }: ObservedHistory): string {
   const first = `${cluster.metadata?.name ?? ''}-recorder`;
@@ -74,11 +74,11 @@ function freeName({ cluster, recorders }: ObservedHistory): string {
 
 const isEnding = ({ metadata }: Pod): boolean => metadata?.deletionTimestamp !== undefined;
 
-/** The time of the deletion is the end of the grace period. */
+/** Whether the Pod outlives its grace period, whose end is the `deletionTimestamp`. */
 const hangs = ({ now }: ObservedHistory, { metadata }: Pod): boolean =>
   now >= milliseconds(metadata?.deletionTimestamp ?? '');
 
-/** A kubelet can refuse each Pod at once, so the next one follows after a pause. */
+/** Whether the Pod has ended, and is old enough to be replaced. A kubelet can refuse each Pod at once, so the next one follows after a pause. */
 const isEvicted = ({ now }: ObservedHistory, pod: Pod): boolean =>
   ['Failed', 'Succeeded'].includes(pod.status?.phase ?? '') && ageOf(pod, now) >= 10_000;
 
@@ -87,13 +87,13 @@ export const ageOf = ({ metadata }: Pod, now: number): number => now - milliseco
 export const recorderOf = ({ recorders }: Pick<ObservedHistory, 'recorders'>): Pod | undefined =>
   recorders.find((pod) => !isEnding(pod));
 
-/** Also a Pod that is being deleted: on an unreachable node, it can still run. */
+/** Whether any recorder has other settings than the spec. Also a Pod that is being deleted: on an unreachable node, it can still run. */
 export function hasOutdatedRecorder(o: ObservedHistory): boolean {
   const wanted = wantedRecorder(o);
   return o.recorders.some((pod) => wanted === undefined || differs(pod, wanted.pod));
 }
 
-/** What the Pod has said that exists now. */
+/** The state that the current recorder Pod has reported. */
 export const saidNow = (o: ObservedHistory): HistoryState | undefined =>
   o.heard?.pod === recorderOf(o)?.metadata?.uid ? o.heard?.state : undefined;
 

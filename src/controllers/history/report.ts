@@ -18,7 +18,7 @@ import { trialEvents } from './trial-result.ts';
 import { trialStatus } from './trials.ts';
 import { delayMs, verdictOf, type Refusals } from './verdict.ts';
 
-/** Undefined: the published note is good enough. The range moves once a minute. What changes its meaning is written at once. */
+/** The note to write. Undefined: the published one is good enough. The recovery window moves once a minute. What changes its meaning is written at once. */
 export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | undefined {
   const before = historyNoteIn(o.published);
   const [backup, verdict] = [backupOf(o, refused), verdictOf(o, refused)];
@@ -31,7 +31,10 @@ export function noteOf(o: ObservedHistory, refused: Refusals): HistoryNote | und
     : { ...before, verdict: note.verdict };
 }
 
-/** The words of a store can have another request ID each time. Those of Kubernetes about a Pod or a snapshot tell something new. */
+/**
+ * Whether only the message differs, in a way that is no news: that of a store can have another request ID each time. Those of Kubernetes about a Pod or a
+ * snapshot tell something new.
+ */
 const isRewording = ({ verdict: a }: HistoryNote, { verdict: b }: HistoryNote): boolean =>
   a.status === b.status && a.reason === b.reason && !['AgentNotStarted', 'NoBase'].includes(a.reason);
 
@@ -44,7 +47,7 @@ const outlineOf = ({ backup: { from, interruptions, newerVersions, trial }, repl
   trial ?? {},
 ];
 
-/** Until a recorder has read the store, what was stored before is still there. */
+/** The backup status. Until a recorder has read the store, what was stored before is still there. */
 function backupOf(o: ObservedHistory, refused: Refusals): BackupStatus {
   const state = wholeState(o);
   const range = state === undefined ? knownBackup(o) : ofState(state);
@@ -57,13 +60,13 @@ function wholeState(o: ObservedHistory): HistoryState | undefined {
   return clockSkewMs(o) === undefined ? state : endingAt(state, knownBackup(o).until);
 }
 
-/** The times of a wrong clock are not offered, so the range ends where it has ended before. */
+/** Caps the recovery window at its earlier end, so that the times of a wrong clock are not offered. */
 function endingAt({ from = '', until = '', ...rest }: HistoryState, before = ''): HistoryState {
   const end = Math.min(milliseconds(until), milliseconds(before));
   return milliseconds(from) <= end ? { ...rest, from, until: rfc3339(end) } : rest;
 }
 
-/** The status has whole seconds, and each time in it must be one that can be restored. */
+/** Rounds up. The status has whole seconds, and each time in it must be one that can be restored. */
 const up = (time: string): string => rfc3339(Math.ceil(milliseconds(time) / 1000) * 1000);
 const down = (time: string): string => rfc3339(milliseconds(time));
 
@@ -106,14 +109,14 @@ const causes: Readonly<Record<Cause, string>> = {
 
 const inWords: Readonly<Partial<Record<string, string>>> = causes;
 
-/** For what this note says first. */
+/** The Events for what is new in this note. */
 export const eventsOf = (o: ObservedHistory, note: HistoryNote): readonly Told[] => [
   ...lossEvents(o, note.backup),
   ...recordingEvents(o, note),
   ...trialEvents(knownBackup(o).trial, note.backup.trial),
 ];
 
-/** Retention never takes a time within `keep` out of the range, and a downgrade moves times to `newerVersions`. */
+/** A Warning if the recovery window has lost times within `keep`. Retention never does that, and a downgrade moves times to `newerVersions`. */
 function lossEvents(o: ObservedHistory, backup: BackupStatus): readonly Told[] {
   const before = knownBackup(o);
   const oldest = oldestIn(backup) ?? before.until ?? '';

@@ -1,4 +1,4 @@
-// The Pod of a trial: it restores the last hours of a history to a temporary volume, with the programs of a real restore. Pure.
+// The Pod of a trial (restore test): it restores the last hours of a history to a temporary volume, with the programs of a real restore. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { ReplayTask } from '../../agent/protocol/replay-task.ts';
 import { agentContainer, identitiesFolder, type FetchTask, type Task } from '../../agent/protocol/task.ts';
@@ -14,13 +14,13 @@ import { agentPod, variantsOf, type PodVariants } from '../agent-pod/pod.ts';
 import type { MemberSeen } from '../shared/healthy-members.ts';
 import { idOf, ownedBy } from './recorder-pod.ts';
 
-/** Without the label `records`, so the Pod is no recorder. Its owner tells its cluster. */
+/** The labels of a trial's Pod. Without the label `records`, so it is no recorder. Its owner tells its cluster. */
 export const trialLabels = { [labels.name]: 'etcd-trial' };
 
 /** The containers that run one after another. */
 export const trialContainers = ['fetch', 'prepare', agentContainer] as const;
 
-/** The recorder stores a hash each hour, so this time has some. */
+/** How much of the history a trial replays. The recorder stores a hash each hour, so this time has some. */
 const lastHoursMs = 3 * 3_600_000;
 
 export interface TrialInput {

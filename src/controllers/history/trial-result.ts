@@ -1,4 +1,4 @@
-// What the Pod of a trial has proven, and no more than that. Pure.
+// The result of a trial (restore test): what its Pod has verified, and no more than that. Pure.
 import { startIn } from '../../agent/protocol/names.ts';
 import type { Reached } from '../../agent/protocol/replay-task.ts';
 import type { EtcdSnapshotSchedule } from '../../crd/schema/etcdsnapshotschedule.ts';
@@ -29,7 +29,7 @@ export const lacksKey = (schedule: EtcdSnapshotSchedule): Outcome =>
     `The history is encrypted. Set ${fieldOf(schedule, 'decryptionSecret')} to a Secret with the private key.`,
   );
 
-/** Undefined while the trial goes on. */
+/** The result in the Pod of a trial. Undefined while the trial goes on. */
 export function outcomeOf(pod: Pod, schedule: EtcdSnapshotSchedule, now: number): Outcome | undefined {
   const agent = agentSeen(pod, '', trialContainers);
   const { answer, endsAt, createdAt } = agent;
@@ -67,7 +67,7 @@ function proven(base: string, { time = '', revision, comparedRevision, warning =
   });
 }
 
-/** A failure that repeats is no news. */
+/** The Event for a new result of a trial. None for a failure that repeats. */
 export function trialEvents(before: TrialStatus | undefined, trial: TrialStatus | undefined): readonly Told[] {
   if (trial === undefined || trial.time === before?.time) return [];
   const { result, reason, message } = trial;

@@ -32,7 +32,9 @@ function wantedPods(o: ObservedHistory): PodVariants | undefined {
   return program && member && trialPods({ cluster, destination, name: nameOf(o), program, member, decryptionSecret });
 }
 
-/** The name follows from the last result. So two operators create the same Pod, and a Pod whose result is in the note has an old name. */
+/**
+ * The name of the next trial's Pod. It follows from the last result, so two operators create the same Pod, and one whose result is in the note has an old name.
+ */
 function nameOf(o: ObservedHistory): string {
   const { name, uid } = idOf(o.cluster);
   return `${name}-trial-${hash([uid, knownBackup(o).trial?.time]).slice(0, 7)}`;
@@ -46,7 +48,7 @@ const hasKey = ({ spec }: EtcdSnapshotSchedule): boolean => spec.template.spec.d
 const isLocked = ({ cluster }: ObservedHistory, schedule: EtcdSnapshotSchedule): boolean =>
   (cluster.spec.backup?.encryption?.recipients ?? []).length > 0 && !hasKey(schedule);
 
-/** The key of one schedule is enough. */
+/** The schedules with a decryption key, or all if none has one. The key of one schedule is enough. */
 function usable({ schedules = [] }: ObservedHistory): readonly EtcdSnapshotSchedule[] {
   return schedules.some(hasKey) ? schedules.filter(hasKey) : schedules;
 }
@@ -60,14 +62,14 @@ export function dueSchedule(o: ObservedHistory): EtcdSnapshotSchedule | undefine
   return usable(o).find((each) => !each.spec.suspend && isDue(each));
 }
 
-/** The trial follows the snapshot of the run, because both need the room of a member. A snapshot that fails holds up no trial. */
+/** Whether a run after `since` has ended. The trial follows its snapshot, because both need the room of a member. One that fails holds up no trial. */
 function hasRun({ status }: EtcdSnapshotSchedule, since: number): boolean {
   const { lastScheduleTime = '', lastSuccessfulTime = '', conditions = [] } = status ?? {};
   const fails = conditions.some(({ type, status: is }) => type === 'Ready' && is === 'False');
   return milliseconds(lastScheduleTime) > since && (fails || milliseconds(lastSuccessfulTime) > since);
 }
 
-/** By the reason of the failure. Wrong data stays wrong, and what fails before the download costs little. */
+/** When a failed trial is repeated, by the reason. Wrong data stays wrong, and what fails before the download costs little. */
 const pausesMs: Readonly<Partial<Record<string, number>>> = {
   VerificationFailed: Infinity,
   SnapshotDamaged: Infinity,
@@ -81,7 +83,7 @@ function isRetried(o: ObservedHistory, schedule: EtcdSnapshotSchedule, trial: Tr
   return o.now - milliseconds(trial.time) >= (pausesMs[trial.reason] ?? 600_000);
 }
 
-/** What the status says. `refusal`: why Kubernetes has not created the Pod. Without a schedule that asks, an old failure would stay for ever. */
+/** The trial's part of the status. `refusal`: why Kubernetes has not created the Pod. None without a schedule that asks: an old failure would stay for ever. */
 export function trialStatus(o: ObservedHistory, refusal: string | undefined): TrialStatus | undefined {
   if (o.schedules?.length === 0) return undefined;
   const last = knownBackup(o).trial;

@@ -17,13 +17,13 @@ import { storedReplacement } from './known.ts';
 import type { ObservedHistory } from './observed.ts';
 import { givesWay, recorderOf, rests, saidNow, saidOfCluster } from './recorder.ts';
 
-/** The words of Kubernetes, by the kind of step that it has refused. */
+/** Kubernetes' error messages, by the kind of step that it has refused. */
 export type Refusals = Readonly<Partial<Record<'CreateRecorder' | 'CreateBase' | 'CreateTrial', string>>>;
 
-/** Undefined: no recorder has said how far the store is. A line is some seconds old when it is read, and that is no delay. */
+/** How far the store lags behind the cluster. Undefined: no recorder has said. A line is some seconds old when it is read, and that is no lag. */
 export function delayMs(o: ObservedHistory): number | undefined {
   const { now, heard, cluster } = o;
-  // With a clock that is ahead, the store can be that much behind without a sign.
+  // With a clock that is ahead, the store can lag that much unnoticed.
   const skewMs = clockSkewMs(o);
   if (skewMs !== undefined) return Math.abs(skewMs);
   const { time = '', completeTime = cluster.status?.backup?.until } = heard?.state ?? {};
@@ -34,7 +34,7 @@ export function delayMs(o: ObservedHistory): number | undefined {
 
 const freshMs = 15_000;
 
-/** Beyond the interval: enough for an election, or for a new Pod. */
+/** The lag beyond the interval that is still on time: enough for an election, or for a new Pod. */
 const lateMs = 30_000;
 
 export function verdictOf(o: ObservedHistory, refused: Refusals): Verdict {
@@ -71,7 +71,7 @@ function withSkew(o: ObservedHistory, skewMs: number): Verdict {
   );
 }
 
-/** The recorder goes on, but Kubernetes starts no other Pod with this PVC. */
+/** For a store's PVC that is being deleted. The recorder goes on, but Kubernetes starts no other Pod with this PVC. */
 const claimDeleted =
   'The PVC in backup.destination is being deleted: no restore can mount it, and it goes when the recorder ends. To keep the data, set the reclaim policy of its volume to Retain.';
 
@@ -80,14 +80,14 @@ const isLate = (o: ObservedHistory): boolean =>
 
 const no = (reason: string, message: string): Verdict => ({ status: 'False', reason, message });
 
-/** A store can take writes, and refuse to delete old ones. */
+/** The verdict for a store that has the newest writes. It can still refuse to delete old ones, and the message says so. */
 const onTime = ({ trouble }: HistoryState): Verdict => ({
   status: 'True',
   reason: 'HistoryOnTime',
   message: `The store has the newest writes. ${trouble?.reason === 'StoreRefused' ? trouble.message : ''}`.trim(),
 });
 
-/** The hibernation makes no history complete that was late before. Members that end are no such cause. */
+/** The verdict during hibernation, which makes no history complete that was late before. Members that stop are no such cause. */
 function hibernated(o: ObservedHistory): Verdict {
   const before = historyNoteIn(o.published)?.verdict;
   const wasWell = before?.status === 'True' || before?.reason === 'NoHealthyMember';

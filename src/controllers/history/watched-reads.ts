@@ -1,14 +1,15 @@
-// A history has a pass every 5 s, and mostly only the log of its recorder is new. So an answer of Kubernetes counts until a watch reports a
-// change of its kind in its namespace. Before a step, the pass reads everything again.
+// A history is reconciled every 5 s, and mostly only the log of its recorder is new. So an answer of Kubernetes is cached until a watch reports a change of its
+// kind in its namespace. Before a step, the reconcile reads everything again.
 import { CacheBudget, type Account } from '../../kube/cache-budget.ts';
 import type { Kind, KubeObject } from '../../kube/objects.ts';
 import { sizeOf } from '../../values/size-of.ts';
 
-/** `read` asks Kubernetes about objects of a kind that is watched. `about` tells two questions about one kind apart. */
+/** Runs `read`, or reuses its earlier answer. `read` asks Kubernetes about objects of a watched kind. `about` tells two questions about one kind apart. */
 export type Reuse = <T extends object>(kind: Kind<KubeObject>, about: string, read: () => Promise<T>) => Promise<T>;
 
 export const neverReuse: Reuse = (_kind, _about, read) => read();
 
+/** Caches reads of Kubernetes until a watch reports a change. */
 export class WatchedReads {
   /** By namespace, kind, and question. */
   readonly #answers = new Map<string, Map<string, Map<string, Promise<object>>>>();
@@ -41,7 +42,7 @@ export class WatchedReads {
     return answer;
   }
 
-  /** Without a kind: all of the namespace. */
+  /** Drops the cached answers about a kind. Without a kind: all of the namespace. */
   forget(namespace: string, kind?: Kind<KubeObject>): void {
     const kinds = this.#answers.get(namespace) ?? new Map<string, Map<string, Promise<object>>>();
     for (const [name, answers] of kinds) {

@@ -13,7 +13,7 @@ import { inProgress, type OperationProgress } from './progress.ts';
 
 const steps = [agentContainer];
 
-/** `app`: for `app.kubernetes.io/name`. */
+/** The metadata of an agent Pod that the operation owns. `app`: for `app.kubernetes.io/name`. */
 export function ownedByOperation({ metadata }: EtcdOperation, pod: string, app: string): ObjectMeta {
   const { namespace = '', name = '', uid = '' } = metadata ?? {};
   return {
@@ -33,6 +33,7 @@ export function withoutAnswer(pod: Pod): string {
   return withFullStop(`The agent ended without an answer: ${words.filter(Boolean).join(', ')}`);
 }
 
+/** AgentNotStarted if the Pod has a problem starting. It is replaced if its settings were corrected since. */
 export function notStarted({ now }: ObservedOperation, pod: Pod, wanted: PodVariants): OperationProgress | undefined {
   const wait = waitOf(pod, steps);
   const trouble = wait === undefined ? '' : troubleOfWait(wait, now);

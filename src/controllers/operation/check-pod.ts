@@ -48,7 +48,7 @@ export function checkPods(operation: EtcdOperation, cluster: EtcdCluster, progra
   return spec.backup?.agent?.resources === undefined ? { ...variants, larger: withMoreCPU(variants.pod) } : variants;
 }
 
-/** An agent that is throttled measures itself. */
+/** Raises the CPU request: an agent that is throttled measures itself. */
 function withMoreCPU({ spec = { containers: [] }, ...pod }: Pod): Pod {
   const containers = spec.containers.map(({ resources, ...rest }) => ({
     ...rest,

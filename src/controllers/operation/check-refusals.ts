@@ -12,6 +12,7 @@ import { whyNotNow, whyPaused } from './refusals.ts';
 
 type Obstacle = OperationProgress | undefined;
 
+/** Why a CheckPerformance waits or is refused. Undefined: it can begin. */
 export function whyNoCheck(o: ObservedOperation, cluster: EtcdCluster): Obstacle {
   const asked = checkIn(o.operation.spec);
   const obstacle = whyNotYet(o, cluster, asked);
@@ -20,10 +21,10 @@ export function whyNoCheck(o: ObservedOperation, cluster: EtcdCluster): Obstacle
     : obstacle;
 }
 
-/** For the cluster, for the start of the agent, and for reading the writes back. A fault must not come as a surprise hours later. */
+/** How long a test waits for the cluster, for the start of the agent, and for reading the writes back. A fault must not come as a surprise hours later. */
 export const patienceMs = 600_000;
 
-/** An earlier test ends by itself. */
+/** Whether the test has waited past its timeout. The wait for an earlier test does not count: that ends by itself. */
 const hasWaitedTooLong = ({ now, operation: { metadata } }: ObservedOperation, obstacle: Obstacle): boolean =>
   obstacle?.kind === 'waiting' &&
   obstacle.reason !== 'WaitingForCheck' &&
@@ -69,7 +70,7 @@ function whyBusy({ others = [] }: ObservedOperation, { status }: EtcdCluster): O
     : undefined;
 }
 
-/** People apply a cluster and its test together. */
+/** Waits until the cluster has all its voters: people apply a cluster and its test together. */
 function whyNotComplete({ status }: EtcdCluster): Obstacle {
   const { clusterID, size, wantedSize, phase } = status ?? {};
   const isNew = clusterID === undefined || phase === 'Creating' || size !== wantedSize;
@@ -99,7 +100,7 @@ function whyNoFaults({ operation }: ObservedOperation, { spec, status }: EtcdClu
     : no(`need a maintenance window, and the next one opens at ${nextWindowTime}. Or set ignoreWindow`);
 }
 
-/** The result would show the short gap of a handover as that of a dead node. */
+/** Refuses KillLeader on etcd 3.4. The result would show the short gap of a handover as that of a dead node. */
 const whyNoKill = ({ faults }: Check, { status }: EtcdCluster): Obstacle =>
   faults.includes('KillLeader') && minorOf(status?.version ?? '') === '3.4'
     ? refused('FaultsUnsafe', 'KillLeader needs etcd 3.5: a leader of 3.4 hands over before each kill. Use StopLeader')

@@ -7,11 +7,11 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 
 type Judged = Pick<CheckStatus, 'verdict' | 'advice'>;
 
-/** Milliseconds. Those of the disk are what etcd's documentation asks for. */
+/** The latencies above which a cluster is slow. Those of the disk are what etcd's documentation asks for. */
 const limits = { p99: 100, gap: 500, gapWithFaults: 5_000, fsync: 10, commit: 25 };
 const leastShare = 0.9;
 
-/** `happened`: how many of the faults. `ending`: one more that the operator has begun. */
+/** Judges the measurements. `happened`: how many of the faults. `ending`: one more that the operator has begun. */
 export function verdictOf(asked: Check, measured: Measured, happened: number, ending?: CheckNote['ending']): Judged {
   const { lost } = measured;
   if (lost !== undefined && lost > 0) return { verdict: 'WritesLost', advice: afterLoss };
@@ -71,7 +71,7 @@ function remedy({ faults }: Check, { members, gaveUp }: Measured): string {
     : 'Give the members faster disks, or more CPU in resources.';
 }
 
-/** A figure is the end of a bucket, and each bucket ends at twice its beginning. */
+/** Whether the disk is certainly too slow. A figure is the end of a histogram bucket, and each bucket ends at twice its beginning. */
 const hasSlowDisk = ({ fsyncP99 = 0, commitP99 = 0 }: Disk): boolean =>
   fsyncP99 / 2 >= limits.fsync || commitP99 / 2 >= limits.commit;
 

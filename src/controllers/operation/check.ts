@@ -40,7 +40,7 @@ function beforeNote(o: ObservedOperation, cluster: EtcdCluster): OperationProgre
   return hasBegun(o) ? withPlan(cluster, starting.reason, starting.message) : starting;
 }
 
-/** Undefined while the agent has yet to answer. */
+/** The result of the test. Undefined while the agent has yet to answer. */
 function resultOf(o: ObservedOperation, { faults = [], ending }: Partial<CheckNote> = {}): CheckStatus | undefined {
   const { agents: [pod] = [] } = o;
   const why = whyNoAnswer(o, pod);
@@ -92,7 +92,7 @@ function atWork(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
 
 const isLine = (value: object): value is CheckLine => 'check' in value;
 
-/** In steps of 5 s: each new status makes the operator ask the members, while they are measured. */
+/** The progress while the agent writes. In steps of 5 s: each new status makes the operator ask the members, while they are measured. */
 function writing({ now, operation, lastLine }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   const elapsedMs = parsed(lastLine, isLine)?.check.elapsedMs;
   const writingTime = operation.status?.check?.writingTime ?? (elapsedMs && rfc3339(now - elapsedMs));

@@ -36,7 +36,7 @@ export const operationController: SmallController<'operation', ObservedOperation
 export const startOperations = (options: ControllerOptions & Pick<OperationSources, 'agents'>): Controller =>
   startController(options, operationController, { kube: options.kube, agents: options.agents, now: () => Date.now() });
 
-/** An operation that is over needs a pass for an edit, and at the end of its time to live. */
+/** For how long an operation needs no reconcile. A finished one needs one only for an edit, and at the end of its time to live. */
 function restsMs(operation: EtcdOperation, now: number): number {
   if (operation.status?.completionTime === undefined || missingNote(operation) !== undefined) return 0;
   const o = { now, operation, pods: {} };
@@ -45,7 +45,7 @@ function restsMs(operation: EtcdOperation, now: number): number {
   return nextOperationPassMs(o, plan) ?? Infinity;
 }
 
-/** The status is written before the Pod. It keeps a refusal until a Pod exists: each change of the status causes an Event, and another pass. */
+/** Keeps a refusal of the Pod in the status until a Pod exists. The status is written before the Pod, and each change causes an Event and a reconcile. */
 function untilAccepted({ operation: { status } }: ObservedOperation, plan: OperationPlan): OperationPlan {
   const refusal = status?.conditions?.find(({ reason }) => reason === 'AgentNotStarted');
   return 'starts' in plan && refusal !== undefined
@@ -90,7 +90,7 @@ async function actOnAgents({ kube, mayWrite }: Writer, namespace: string, plan: 
 const inProgressMs = 1_000;
 const idleMs = 5_000;
 
-/** The controller does not watch the cluster, so passes follow by time. Waits for a person or for the spec are checked less often. */
+/** The time until the next reconcile: the controller does not watch the cluster. Waits for a person or for the spec are checked less often. */
 function nextOperationPassMs({ now }: ObservedOperation, plan: OperationPlan): number | undefined {
   if (plan.kind === 'over') return plan.until === undefined ? undefined : plan.until - now;
   if (plan.kind === 'succeeded' || plan.kind === 'refused' || plan.kind === 'failed') return 0;

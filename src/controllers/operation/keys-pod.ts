@@ -20,7 +20,7 @@ import { ownedByOperation } from './agent.ts';
 const previewRevisionOf = ({ spec: { restoreKeys }, status }: EtcdOperation): number | undefined =>
   restoreKeys?.dryRun === true ? undefined : (restoreKeys?.previewRevision ?? status?.preview?.comparedRevision);
 
-/** Undefined without a history. */
+/** The agent's task for a RestoreKeys or ListChanges. Undefined without a history. */
 export function keysTask(operation: EtcdOperation, cluster: EtcdCluster): KeysTask | undefined {
   const history = historyOf(operation, cluster);
   const { restoreKeys, listChanges = { key: '' } } = operation.spec;
@@ -64,7 +64,7 @@ const wishIn = ({ prefix, key = '', time, revision, overwrite = false }: Restore
   overwrite,
 });
 
-/** That of etcd itself. */
+/** etcd's own default quota. */
 const usualQuota = 2 ** 31;
 
 function membersOf(cluster: EtcdCluster) {
@@ -76,7 +76,7 @@ function membersOf(cluster: EtcdCluster) {
   };
 }
 
-/** A preview and the writes have an agent each. */
+/** Whether the operation reads or writes now. The preview and the writes have an agent each. */
 export const stepOf = (operation: EtcdOperation): string =>
   previewRevisionOf(operation) === undefined ? 'read' : 'write';
 

@@ -1,4 +1,4 @@
-// The result of RestoreKeys and ListChanges in words. The lists are in their own fields of the status. Pure.
+// The status messages for the result of RestoreKeys and ListChanges. The lists are in their own fields of the status. Pure.
 import type { Changes, Outcome, RestoreKeys } from '../../crd/schema/keys.ts';
 import { openPrefixWarning } from '../../crd/helpers/open-prefix.ts';
 

@@ -74,13 +74,16 @@ function answered({ operation }: ObservedOperation, { outcome, changes }: Answer
 const reading = inProgress('ReadingHistory', 'An agent reads the history, and writes nothing.');
 const restoring = inProgress('RestoringKeys', 'An agent reads the history, and writes the keys of the moment.');
 
-/** No further agent would have another answer. Or nobody has corrected the cause: people leave a failed question behind, and ask again. */
+/**
+ * Whether to give up: no further agent would have another answer. Or nobody has corrected the cause: people leave a failed operation behind, and create
+ * another.
+ */
 const isFinal = ({ now, operation }: ObservedOperation, reason: string): boolean =>
   ['MomentNotCovered', 'SnapshotUnclear'].includes(reason) ||
   (reason === 'DecryptionFailed' && decryptionSecretOf(operation) === undefined) ||
   (natureOf(reason) === 'person' && now - milliseconds(operation.status?.startTime ?? '') >= 600_000);
 
-/** The Pod stays for a while, so that people can read its log. */
+/** Refuses the operation, or retries it after a delay. The Pod stays until then, so that people can read its log. */
 function failed(o: ObservedOperation, pod: Pod, answer: (Answer & { ok: false }) | undefined): OperationProgress {
   const { reason: given, message } = answer ?? { reason: 'KeysInterrupted', message: withoutAnswer(pod) };
   const reason = given === 'SnapshotInterrupted' ? 'KeysInterrupted' : given;
@@ -104,10 +107,13 @@ function atWork(o: ObservedOperation, cluster: EtcdCluster, task: KeysTask, pod?
   return notStarted(o, pod, starts) ?? progress;
 }
 
-/** After the end of its grace period, a Pod that still exists is on a dead node. */
+/** A Pod that still exists this long after the end of its grace period is on a dead node. */
 const deadNodeMs = 30_000;
 
-/** Their late writes would count as those of clients, and these keys would keep the values that the deleted operation asked for. */
+/**
+ * Waits for the writing agents of a deleted operation with the same name. Their late writes would count as those of clients, and these keys would keep the
+ * values that the deleted operation asked for.
+ */
 function behindFormerAgents({ now, operation, formerAgents = [] }: ObservedOperation): OperationProgress | undefined {
   const isGivenUp = ({ metadata }: Pod): boolean => now - milliseconds(metadata?.deletionTimestamp ?? '') >= deadNodeMs;
   const ends = formerAgents.filter((pod) => isWriter(pod) && !isOver(pod, steps) && !isGivenUp(pod));
@@ -116,7 +122,7 @@ function behindFormerAgents({ now, operation, formerAgents = [] }: ObservedOpera
   return { ...inProgress('ReadingHistory', message), ends };
 }
 
-/** A pause also stops an agent that writes. A preview needs members, and a list needs only the store. */
+/** Why no agent can run now. A pause also stops an agent that writes. A preview needs members, and a list needs only the store. */
 function whyNoAgent(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   if (o.operation.spec.type === 'ListChanges')
     return cluster.status?.clusterID === undefined

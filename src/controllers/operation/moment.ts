@@ -1,4 +1,4 @@
-// A restore to a moment that has not come yet, or to a text that is no time. Pure.
+// Refuses a recovery target that is in the future, or that is no time. Pure.
 // Danger avoided: somebody types 22:15 for 10:15, the operation waits, and replaces the data in the night.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { BackupStatus } from '../../crd/schema/history.ts';

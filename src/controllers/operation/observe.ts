@@ -1,4 +1,4 @@
-// One observation of an operation: all reads of a pass. Pods come before the cluster, so that the status of the cluster is not older than the Pods.
+// One observation of an operation: all reads of a reconcile. Pods come before the cluster, so that the status of the cluster is not older than the Pods.
 import { agentContainer } from '../../agent/protocol/task.ts';
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperation } from '../../crd/schema/etcdoperation.ts';
@@ -18,7 +18,7 @@ export interface OperationSources extends PassSources {
   readonly agents: AgentSource;
 }
 
-/** Undefined if the operation does not exist. */
+/** Reads an EtcdOperation, its cluster and their Pods. Undefined if the operation does not exist. */
 export async function observeOperation(
   sources: OperationSources,
   at: Required<Name>,
@@ -67,7 +67,7 @@ async function beforeWrites(
   return { others: items.filter((each) => each.metadata?.uid !== uid) };
 }
 
-/** Without the log, the test goes on, and has no faults. */
+/** The agent's last log line. An error is ignored: without the log, the test goes on, and has no faults. */
 async function lastLineOf(kube: Kube, pod: Pod): Promise<Pick<ObservedOperation, 'lastLine'>> {
   const { namespace = '', name = '' } = pod.metadata ?? {};
   if (containerAtWork(pod, [agentContainer])?.state?.running === undefined) return {};

@@ -37,7 +37,7 @@ export type OperationPlan =
   | { readonly kind: 'over'; readonly until?: number }
   | { readonly kind: 'delete' };
 
-/** For an operation whose cluster exists. */
+/** Computes the progress of an operation whose cluster exists. */
 type Decide = (o: ObservedOperation, cluster: EtcdCluster) => OperationProgress;
 
 /** How each type reports its progress. */
@@ -95,7 +95,7 @@ function afterwards({ operation: { spec }, now }: ObservedOperation, completedAt
 
 const stalled = (reason: string, message: string): OperationProgress => ({ kind: 'stalled', reason, message });
 
-// CheckIntegrity. The controller of clusters compares the data in its next pass. The status of the cluster then has the result.
+// CheckIntegrity. The controller of clusters compares the data in its next reconcile. The status of the cluster then has the result.
 
 function checkIntegrityProgress(o: ObservedOperation, cluster: EtcdCluster): OperationProgress {
   const obstacle = hasBegun(o) ? undefined : whyNotNow(cluster);
@@ -146,7 +146,7 @@ const isDefragmented = (
   { healthy, defragmentedTime = '' }: MemberStatus,
 ): boolean => healthy && isMadeSince(milliseconds(defragmentedTime), milliseconds(metadata?.creationTimestamp ?? ''));
 
-/** With `compact`, the operation is the whole cure of a full database. */
+/** Whether NOSPACE must still end: with `compact`, the operation is the whole cure of a full database. */
 const awaitsWrites = ({ operation: { spec } }: ObservedOperation, { status }: EtcdCluster): boolean =>
   spec.compact === true && (status?.alarms ?? []).some((alarm) => alarm.startsWith('NOSPACE'));
 
@@ -167,7 +167,7 @@ function moveLeaderProgress(o: ObservedOperation, cluster: EtcdCluster): Operati
     : progress;
 }
 
-/** A transfer takes milliseconds. It must not come as a surprise hours later. */
+/** Whether a MoveLeader has timed out. A transfer takes milliseconds. It must not come as a surprise hours later. */
 function isTooLate({ now, operation: { metadata, status } }: ObservedOperation, { kind }: OperationProgress): boolean {
   const since = kind === 'waiting' ? metadata?.creationTimestamp : status?.startTime;
   return now - milliseconds(since ?? '') >= longestMoveMs;
@@ -254,7 +254,7 @@ const whyNoRestore = (o: ObservedOperation, cluster: EtcdCluster): OperationProg
     ? refused('StorageInMemory', 'a restore needs storage.medium Disk')
     : whyNoMoment(o, cluster));
 
-/** The status of the cluster is then about another operation. When that one is complete, this one names an old cluster ID, and is refused. */
+/** The progress while the status of the cluster is about another restore. When that one is complete, this one names an old cluster ID, and is refused. */
 function behindOtherRestore({ operation }: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
   const note = status?.restore;
   const asking = { ...identityOf(operation), restore: operation.spec.restore };
@@ -267,7 +267,7 @@ function behindOtherRestore({ operation }: ObservedOperation, { status }: EtcdCl
   return inProgress('RestoringSnapshot', message);
 }
 
-/** Without the other troubles of the cluster: they are often why somebody restores a snapshot. */
+/** The progress while the snapshot is restored beside the old members. Without the cluster's other problems: they are often why somebody restores. */
 function restorePrepared(o: ObservedOperation, { spec, status }: EtcdCluster): OperationProgress {
   const kept = 'The old members stay until the data of the snapshot is complete.';
   if (spec.size === 0) return inProgress('ClusterHibernated', `${kept} The restore begins when you set spec.size.`);
@@ -280,7 +280,7 @@ function restorePrepared(o: ObservedOperation, { spec, status }: EtcdCluster): O
   return { kind: needsPerson(o, own.reason) ? 'stalled' : 'inProgress', reason: own.reason, message };
 }
 
-/** An EtcdSnapshot can be created a moment after the operation. */
+/** Whether a person must act. Not yet for a missing EtcdSnapshot, which can be created a moment after the operation. */
 const needsPerson = ({ operation: { metadata }, now }: ObservedOperation, reason: string): boolean =>
   natureOf(reason) === 'person' && !(reason === 'SnapshotNotFound' && isJustCreated(metadata?.creationTimestamp, now));
 

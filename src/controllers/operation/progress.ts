@@ -1,11 +1,11 @@
-// The words that all types of operations share. Pure.
+// The progress type and its constructors, which all types of operations share. Pure.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { EtcdOperationStatus } from '../../crd/schema/etcdoperation.ts';
 import type { Pod } from '../../kube/objects.ts';
 import type { PodVariants } from '../agent-pod/pod.ts';
 
 /**
- * `waiting`: the operation cannot begin yet, and no rule works on it. `stalled`: a person must act. The operation then continues by itself.
+ * The state of an operation. `waiting`: it cannot begin yet, and no rule works on it. `stalled`: a person must act. It then continues by itself.
  * `refused`: the operation ends, and has changed nothing. `failed`: the task has run, and its result is bad.
  */
 export interface OperationProgress {
@@ -34,7 +34,7 @@ export const waiting = (reason: string, why: string): OperationProgress => ({
   message: `The operation begins as soon as it can: ${why}.`,
 });
 
-/** For good. Only where no wait helps, or where the operation would act in an outage that nobody has asked about. */
+/** Ends the operation for good. Only where no wait helps, or where the operation would act in an outage that nobody has asked about. */
 export const refused = (reason: string, why: string): OperationProgress => ({
   kind: 'refused',
   reason,

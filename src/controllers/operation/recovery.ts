@@ -40,7 +40,10 @@ const acceptedAt = ({ operation: { status }, now }: ObservedOperation): number =
 /** Reasons of the condition Available without a quorum. The status then does not always say whose data is left. */
 const withoutQuorum: ReadonlySet<string> = new Set(['QuorumLost', 'WaitingForQuorum', 'WaitingForLeader']);
 
-/** Longer than a loss counts as that of the operation. So the rule never begins an operation that is refused in the same moment. */
+/**
+ * How long the operation waits for a quorum loss to be reported. Longer than a loss counts as that of the operation, so the rule never begins an operation that
+ * is refused at the same time.
+ */
 const patienceMs = noticeMs + 5_000;
 
 function withoutLoss(o: ObservedOperation, { status }: EtcdCluster): OperationProgress {

@@ -8,10 +8,10 @@ import { restrictionsOf, violationOfRestore } from '../../crd/helpers/destinatio
 import type { ObservedOperation } from './observed.ts';
 import { refused, waiting, type OperationProgress } from './progress.ts';
 
-/** From then on, the controller of clusters works on the task. */
+/** Whether the operation has a start time. From then on, the controller of clusters works on the task. */
 export const hasBegun = ({ operation }: ObservedOperation): boolean => operation.status?.startTime !== undefined;
 
-/** A task on the data of a cluster names its etcd cluster. */
+/** Refuses a task whose `spec.clusterID` is not the cluster's, or waits for an ID. A task on the data of a cluster names its etcd cluster. */
 export function whyOtherCluster(o: ObservedOperation, { status }: EtcdCluster): OperationProgress | undefined {
   const { clusterID, recoveries = [] } = status ?? {};
   const { clusterID: wanted = '' } = o.operation.spec;
@@ -36,6 +36,7 @@ export const ownRecovery = ({ operation }: ObservedOperation, { status }: EtcdCl
     (each) => each.clusterID === operation.spec.clusterID && isOwnRecovery(each, identityOf(operation)),
   );
 
+/** Refuses a restore that would turn authentication off in a cluster that has tenants. */
 export const whyAuthStays = ({ operation }: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined =>
   operation.spec.restore?.auth === 'TurnOff' && needsAuthInData(cluster)
     ? refused(
@@ -73,7 +74,7 @@ export function replacedData(
 const warningIn = ({ reached }: Partial<BootstrapStatus> = {}): string =>
   reached?.warning === undefined ? '' : ` ${reached.warning}`;
 
-/** For a task that changes members. `spec.member` must be a healthy voter, if it is set. */
+/** Why a task that changes members waits or is refused. `spec.member` must be a healthy voter, if it is set. */
 export function whyNotBegun(o: ObservedOperation, cluster: EtcdCluster): OperationProgress | undefined {
   const { member } = o.operation.spec;
   if (hasBegun(o)) return undefined;
@@ -97,7 +98,7 @@ export function whyNotNow({ metadata, spec, status }: EtcdCluster): OperationPro
 export const whyPaused = ({ status }: EtcdCluster): OperationProgress | undefined =>
   status?.phase === 'Paused' ? waiting('ClusterPaused', 'the cluster is paused') : undefined;
 
-/** The name of a member is never used again. A cluster without members has not looked for them yet. */
+/** Refuses a member that the cluster does not have: its name is never used again. A cluster without members has not looked for them yet. */
 export function whyNoMember(
   { status }: EtcdCluster,
   member: string | undefined,

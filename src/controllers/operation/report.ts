@@ -46,14 +46,14 @@ const destinationOf = ({ spec }: ObservedOperation['operation']) => spec.restore
 
 const foundIn = ({ status }: ObservedOperation['operation']) => ({ preview: status?.preview, check: status?.check });
 
-/** Of an operation that is over. */
+/** `status.result` of a finished operation, by the kind of its progress. */
 const results: Readonly<Partial<Record<OperationProgress['kind'], OperationResult>>> = {
   succeeded: 'Succeeded',
   refused: 'Refused',
   failed: 'Failed',
 };
 
-/** A new `ttlAfterFinished` makes a new generation, and changes nothing else. */
+/** The same status for the current generation. A new `ttlAfterFinished` makes a new one, and changes nothing else. */
 function unchanged({ operation: { metadata, status } }: ObservedOperation): EtcdOperationStatus {
   const observedGeneration = metadata?.generation ?? 0;
   const conditions = status?.conditions?.map((condition) => ({ ...condition, observedGeneration }));

@@ -41,7 +41,7 @@ function whyNever({ metadata, status }: EtcdCluster, asking: OperationIdentity):
   return refused('OtherSwitch', `${first} came first. status.switch of the cluster has its result`);
 }
 
-/** Longer than the rule waits. So the rule never begins an operation that is refused in the same moment. */
+/** How long a Switch waits to begin. Longer than the rule waits, so the rule never begins an operation that is refused at the same time. */
 const patienceMs = switchBeginsWithinMs + 5_000;
 
 function notBegun({ operation, now }: ObservedOperation, { status }: EtcdCluster): OperationProgress {
@@ -55,7 +55,7 @@ function notBegun({ operation, now }: ObservedOperation, { status }: EtcdCluster
   return { ...late, message: `${late.message}${missing || ' The Events of the cluster say why.'}` };
 }
 
-/** For example of the dry run of a Service. */
+/** The message of the condition Degraded, if it is True: for example the refusal of a Service's dry run. */
 function refusalIn(status: EtcdCluster['status']): string {
   const degraded = status?.conditions?.find(({ type }) => type === 'Degraded');
   return degraded?.status === 'True' ? ` ${degraded.message}` : '';
