@@ -27,7 +27,7 @@ function filled(given: unknown, { default: byDefault, properties = {}, items = {
   return { ...value, ...Object.fromEntries(inner) };
 }
 
-/** These values reach images, flags, hashes or cert-manager. So v3.6.16 for 3.6.16, or 1d for 24h, changes nothing. */
+/** Normalizes the version and durations, which reach images, flags, hashes or cert-manager. So v3.6.16 for 3.6.16, or 1d for 24h, changes nothing. */
 function inPlainSpelling(spec: EtcdClusterSpec): EtcdClusterSpec {
   const { version, etcd, integrity, tls } = spec;
   const { period } = etcd.autoCompaction;
@@ -41,7 +41,7 @@ function inPlainSpelling(spec: EtcdClusterSpec): EtcdClusterSpec {
   };
 }
 
-/** Users can write a quantity as a number. */
+/** Converts quantities to text: users can write one as a number. */
 function withQuantitiesAsText({ resources, storage, etcd, ...spec }: EtcdClusterSpec): EtcdClusterSpec {
   const { requests, limits } = resources;
   const { backendQuota, maxRequestSize } = etcd;

@@ -22,7 +22,7 @@ export const labels = {
   schedule: `${group}/schedule`,
   /** On the Pod that records the history of an EtcdCluster, and on the ConfigMap about that history: the name of the cluster. */
   records: `${group}/records`,
-  /** On the Pod that feeds a copy, and on its Service: the name of the cluster. */
+  /** On the Pod that feeds a standby, and on its Service: the name of the cluster. */
   feeds: `${group}/feeds`,
   /** On that Pod: its number. */
   feeder: `${group}/feeder`,
@@ -32,7 +32,7 @@ export const labels = {
   storeVolume: `${group}/store-volume`,
   /** On an EtcdSnapshot: the schedule never deletes it. Users set this label, with any value. */
   keep: `${group}/keep`,
-  /** On a Secret: the EtcdUser whose login it has. */
+  /** On a Secret: the EtcdUser whose credentials it has. */
   user: `${group}/user`,
 } as const;
 
@@ -54,7 +54,7 @@ export const annotations = {
   /** On a Pod: the CAs that its etcd trusts, as PEM. They are files in the container. */
   peerAuthorities: `${group}/peer-authorities`,
   clientAuthorities: `${group}/client-authorities`,
-  /** On the ConfigMap with the CAs: when the first certificate ends. */
+  /** On the ConfigMap with the CAs: when the first certificate expires. */
   certificatesEnd: `${group}/certificates-end`,
   /** On the ConfigMap with the CAs: the users of etcd whose certificates the operator issues. */
   certificateUsers: `${group}/certificate-users`,
@@ -112,9 +112,9 @@ export const annotations = {
   origin: `${group}/origin`,
   /** On a complete EtcdSnapshot: since when the store lacks its data, as the recorder of its cluster has found. */
   dataMissing: `${group}/data-missing`,
-  /** On an EtcdUser: each new text replaces the login. Users set it. */
+  /** On an EtcdUser: each new text rotates the credentials. Users set it. */
   replaceLogin: `${group}/replace-login`,
-  /** On the Secret of an EtcdUser: `status.replacements`, when its login was written. */
+  /** On the Secret of an EtcdUser: `status.replacements`, when its credentials were written. */
   replacements: `${group}/replacements`,
   /** On an EtcdCluster that was the source of a switch: its cluster ID, then the ID and the name of the cluster that has taken over. */
   replacedBy: `${group}/replaced-by`,
@@ -122,7 +122,7 @@ export const annotations = {
   paused: `${group}/paused`,
 } as const;
 
-/** People also write `yes` or `1`, and then believe that the cluster is paused. */
+/** Whether the annotation `paused` has any value but `false`. People also write `yes` or `1`, and then believe that the cluster is paused. */
 export const isPausedByAnnotation = ({ metadata }: KubeObject): boolean =>
   !['false', undefined].includes(metadata?.annotations?.[annotations.paused]);
 

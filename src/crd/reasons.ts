@@ -12,7 +12,7 @@ import { workReasons } from './reasons/work.ts';
 
 const [work, waiting, purpose, person] = [row('work'), row('waiting'), row('purpose'), row('person')];
 
-/** Of EtcdSnapshotSchedules. They share some with EtcdSnapshots. */
+/** The reasons of EtcdSnapshotSchedules. They share some with EtcdSnapshots. */
 const scheduleReasons = {
   WaitingForSnapshot: waiting(
     'A snapshot is due, but the one before is not complete yet.',
@@ -29,7 +29,7 @@ const scheduleReasons = {
   ),
 } as const;
 
-/** About the space in databases. */
+/** The reasons about space in databases. */
 const spaceReasons = {
   FreeingSpace: work(
     'A database is full. The operator frees space, and then etcd accepts writes again.',
@@ -66,7 +66,7 @@ export const reasons: Readonly<Record<Reason, ReasonFacts>> = table;
 
 const known: Readonly<Partial<Record<string, ReasonFacts>>> = table;
 
-/** Undefined for a reason of another version of the operator, as a status can have it. */
+/** The category of a reason, such as work or waiting. Undefined for a reason of another version of the operator, as a status can have it. */
 export const natureOf = (reason: string): Nature | undefined => known[reason]?.nature;
 
 export const isReason = (word: string): word is Reason => natureOf(word) !== undefined;

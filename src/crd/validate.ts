@@ -29,7 +29,7 @@ export function problems(spec: EtcdClusterSpec, latched: Latched = {}): string[]
   return found.map((sentence) => `${sentence}.`);
 }
 
-/** The CRD accepts these values once they are stored (`unlessStored`). And a newer CRD accepts versions that this operator does not know. */
+/** Mistakes that the CRD accepts once they are stored (`unlessStored`), and versions that a newer CRD accepts and this operator does not know. */
 function storedProblems({ size, version, storage, tls }: EtcdClusterSpec): string[] {
   return [
     ...when(!sizes.some((allowed) => allowed === size), messages.size),
@@ -39,7 +39,7 @@ function storedProblems({ size, version, storage, tls }: EtcdClusterSpec): strin
   ];
 }
 
-/** A CRD has no type for an amount that is text or a fraction, so its rules cannot read these. */
+/** Mistakes in `spec.resources`. A CRD has no type for an amount that is text or a fraction, so its rules cannot read these. */
 function resourceProblems({ resources: { requests = {}, limits = {} } }: EtcdClusterSpec): string[] {
   const amounts = [...Object.values(requests), ...Object.values(limits)];
   return [
@@ -55,10 +55,10 @@ function resourceProblems({ resources: { requests = {}, limits = {} } }: EtcdClu
   ];
 }
 
-/** With another name, a member that restarts gets no Pod. */
+/** Whether Kubernetes knows this resource name. With another one, a member that restarts gets no Pod. */
 const isResource = (name: string): boolean => /^(?:cpu|memory|ephemeral-storage|hugepages-.+|.+\/.+)$/.test(name);
 
-/** Kubernetes reads more forms than the operator, such as 1e009. */
+/** Quantities that the operator cannot parse. Kubernetes reads more forms, such as 1e009. */
 const quantityProblems = ({ etcd, maintenance }: EtcdClusterSpec): string[] => [
   ...when(isUnreadable(etcd.backendQuota), messages.backendQuota),
   ...when(isUnreadable(etcd.maxRequestSize), messages.maxRequestSize),
@@ -70,7 +70,7 @@ const isUnreadable = (amount: string | undefined): boolean =>
 
 export const isTiny = (amount: string | undefined): boolean => isBelow(amount, '1Mi');
 
-/** This mistake holds back no change of the members. */
+/** A warning if the agents' memory is below 1Mi. This mistake holds back no change of the members. */
 export function agentNotes({ backup }: EtcdClusterSpec): readonly string[] {
   const { requests, limits } = backup?.agent?.resources ?? {};
   return when(
@@ -91,7 +91,7 @@ function windowProblems({ maintenance }: EtcdClusterSpec): string[] {
 export const isServerName = (name: string): boolean =>
   new RegExp(patterns.serverName).test(name) && hasValidAddress(name);
 
-/** A rule of the CRD compares one edit, and does not know what the members run. The rule `storage` checks the volumes. */
+/** Conflicts between the spec and what the members run. A rule of the CRD compares one edit, and cannot know that. The rule `storage` checks the volumes. */
 function historyProblems(
   { size, version, storage }: EtcdClusterSpec,
   { versions = [], media = [] }: Latched,

@@ -32,7 +32,10 @@ export const clusterOfUser = ({ metadata, spec }: EtcdUser): { readonly namespac
 
 const isAtHome = (user: EtcdUser): boolean => clusterOfUser(user).namespace === (user.metadata?.namespace ?? '');
 
-/** `cluster`: the one that the user names, if it exists. */
+/**
+ * What the cluster allows the EtcdUser: its name in etcd, login method and permissions, or why it is refused. `cluster`: the one that the user names, if it
+ * exists.
+ */
 export function accessOf(user: EtcdUser, cluster: EtcdCluster | undefined): Access {
   const isAsked = cluster?.spec.tls?.client.requireCertificate !== false;
   const login = chosenLogin(user) ?? (isAsked ? 'Certificate' : 'Password');
@@ -43,7 +46,7 @@ export function accessOf(user: EtcdUser, cluster: EtcdCluster | undefined): Acce
 
 const chosenLogin = ({ spec, status }: EtcdUser): Login | undefined => status?.login ?? spec.login;
 
-/** Neither a namespace nor an object has `_` in its name. So no two EtcdUsers of other namespaces share a name. */
+/** The user's name in etcd. Neither a namespace nor an object has `_` in its name, so no two EtcdUsers of other namespaces share one. */
 function nameInEtcd(user: EtcdUser): string {
   const { namespace = '', name = '', uid = '' } = user.metadata ?? {};
   return isAtHome(user) ? (user.spec.name ?? name) : `${namespace}_${name}_${uid.slice(0, 5)}`;

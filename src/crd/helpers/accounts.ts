@@ -3,13 +3,13 @@
 import { accountRoles } from '../../etcd/auth.ts';
 import type { Grant } from './grants.ts';
 
-/** An EtcdUser that gets another name or login gets another account. */
+/** Identifies the role and the users that etcd has for an EtcdUser. One that gets another name or login method gets another account. */
 export type Account = Pick<Grant, 'namespace' | 'uid' | 'login' | 'user'>;
 
 export const roleOf = ({ namespace, uid, login, user }: Account): string =>
   `${accountRoles}${namespace}/${uid}/${login}/${user}`;
 
-/** Undefined for each other role. */
+/** The account that the name of a role encodes. Undefined for each other role. */
 export function accountOf(role: string): Account | undefined {
   if (!role.startsWith(accountRoles)) return undefined;
   const [namespace = '', uid = '', login, ...rest] = role.slice(accountRoles.length).split('/');
@@ -18,22 +18,22 @@ export function accountOf(role: string): Account | undefined {
 }
 
 /**
- * The users of the operator, and the common names in the certificates of each cluster. The JSON gateway passes a call without a login on with
- * the certificate of its member, so each client would have the rights of a user named server.
+ * Names that no EtcdUser can have: the users of the operator, and the common names in the certificates of each cluster. The JSON gateway passes a call without
+ * a login on with the certificate of its member, so each client would have the rights of a user named server.
  */
 export const reservedNames: readonly string[] = ['root', '_operator', 'client', 'server', 'peer'];
 
-/** Even turns of a password have the first name, and odd turns the second. */
+/** The etcd users of an account. Passwords alternate between two: even rotations use the first name, and odd ones the second. */
 export const usernamesOf = ({ login, user }: Account): readonly string[] =>
   login === 'Password' ? [user, `${user}.alternate`] : [user];
 
-/** A ConfigMap holds 1 MiB, and the note about an EtcdUser with the longest names has about 1 KiB. */
+/** The most EtcdUsers of a cluster, in all and from one namespace. A ConfigMap holds 1 MiB, and a grant with the longest names has about 1 KiB. */
 export const mostAccounts = { inCluster: 1000, inNamespace: 250 } as const;
 
-/** For the EtcdUsers of one namespace: about 2,000 EtcdUsers as kubectl applies them. */
+/** The size limit for the EtcdUsers of one namespace: about 2,000 EtcdUsers as kubectl applies them. */
 export const maxUserBytes = 8 * 1024 ** 2;
 
-/** The limit that keeps one more EtcdUser of this namespace out of the notes. */
+/** Which limit prevents a grant for one more EtcdUser of this namespace. Undefined if none does. */
 export function limitReached(
   accounts: readonly Pick<Account, 'namespace'>[],
   namespace: string,

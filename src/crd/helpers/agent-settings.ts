@@ -11,13 +11,16 @@ export const settingsAt = ({ metadata, spec }: EtcdSnapshot): Required<Name> => 
   name: `${spec.clusterName}-agent-settings`,
 });
 
-/** Exists only for a cluster with `restrictDestination`, and has its destination. Not part of `spec.json`: older operators refuse other fields there. */
+/**
+ * The key of the ConfigMap with the allowed destination. Exists only for a cluster with `restrictDestination`. Not part of `spec.json`: older operators refuse
+ * other fields there.
+ */
 export const restrictionKey = 'restrictDestination';
 
 export const restrictionText = ({ backup }: Pick<EtcdClusterSpec, 'backup'>): string | undefined =>
   backup?.restrictDestination === true ? `${JSON.stringify(backup.destination ?? null, undefined, 2)}\n` : undefined;
 
-/** A text that is no destination allows none. */
+/** The destination restriction in the retained ConfigMap. A text that is no destination allows none. */
 export function keptRestrictions(kept: ConfigMap | undefined): readonly Restriction[] {
   const text = kept?.data?.[restrictionKey];
   const owner = `ConfigMap ${kept?.metadata?.name ?? ''}`;

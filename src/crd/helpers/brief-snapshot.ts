@@ -1,4 +1,4 @@
-// An EtcdSnapshot in a list. A namespace can have 10,000, and several passes list them at once. Whole, they do not fit into the memory. Pure.
+// Trims EtcdSnapshots in lists. A namespace can have 10,000, and several reconciles list them at once. Whole, they do not fit into the memory. Pure.
 import type { EtcdSnapshot } from '../schema/etcdsnapshot.ts';
 
 /** Of a complete snapshot, only what a choice among many needs. The others are few, and stay whole. */

@@ -30,7 +30,7 @@ export interface Violation {
   readonly cause: string;
 }
 
-/** Empty if the cluster allows everything. */
+/** The destination restriction of a cluster. Empty if the cluster allows everything. */
 export function restrictionsOf({ metadata, spec }: EtcdCluster): readonly Restriction[] {
   const { restrictDestination, destination, encryption } = spec.backup ?? {};
   return restrictDestination === true
@@ -38,7 +38,7 @@ export function restrictionsOf({ metadata, spec }: EtcdCluster): readonly Restri
     : [];
 }
 
-/** Undefined if there is no restriction, or if one of them allows the whole request. */
+/** Why the request is not allowed. Undefined if there is no restriction, or if one of them allows the whole request. */
 export function violationOf(restrictions: readonly Restriction[], request: Request): Violation | undefined {
   const violations = restrictions.map((restriction) => violationOfOne(restriction, request));
   return violations.includes(undefined) ? undefined : violations[0];
@@ -60,11 +60,11 @@ function violationOfOne({ owner, ...own }: Restriction, request: Request): Viola
 
 const recipientsOf = ({ encryption }: Request): readonly string[] => [...new Set(encryption?.recipients)].toSorted();
 
-/** Volumes, proxies and some stores resolve `..`, and URL parsers read a backslash as a slash. */
+/** Whether the path is below the prefix, without `..`. Volumes, proxies and some stores resolve `..`, and URL parsers read a backslash as a slash. */
 const isBelow = (path: string, prefix: string | undefined): boolean =>
   (prefix === undefined || path.startsWith(`${prefix}/`)) && !path.split(/[\\/]/).includes('..');
 
-/** For a restore with `source: Location`. Only `manifest` includes the prefix. */
+/** Why a restore with `source: Location` is not allowed. Only `manifest` includes the prefix. */
 export function violationOfRestore(
   restrictions: readonly Restriction[],
   restore: Restore | undefined,
@@ -76,8 +76,8 @@ export function violationOfRestore(
 }
 
 /**
- * The operator has stored or found the data under the settings that this cluster had then, so the place stays allowed. The folder counts too,
- * because `clusterName` can change until the snapshot is complete.
+ * Whether the operator has stored or found the snapshot's data under the settings that this cluster had then. Such a place stays allowed. The folder counts
+ * too, because `clusterName` can change until the snapshot is complete.
  */
 export function isStoredFor(clusterName: string, { spec, status }: EtcdSnapshot): boolean {
   const { manifest = '' } = status?.location ?? status?.incompleteLocation ?? {};

@@ -1,4 +1,4 @@
-// The notes of a cluster about its EtcdUsers, in a ConfigMap. The rule of the cluster writes them, and the controller of EtcdUsers reads them. Pure.
+// The grants of a cluster: a ConfigMap that records its EtcdUsers. The rule of the cluster writes it, and the controller of EtcdUsers reads it. Pure.
 import type { ConfigMap } from '../../kube/objects.ts';
 import { jsonIn } from '../../values/json.ts';
 import { isRecord } from '../../values/same.ts';
@@ -15,13 +15,13 @@ export interface Grants {
   readonly grants: readonly Grant[];
 }
 
-/** Noted before etcd has anything of it, and until etcd has nothing of it. */
+/** The record of one EtcdUser. Written before etcd has anything of it, and kept until etcd has nothing of it. */
 export interface Grant {
   /** Of the EtcdUser. */
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
-  /** `Access.user`. */
+  /** `UserAccess.user`. */
   readonly user: string;
   readonly login: Login;
   /** etcd or the spec of the cluster has another user with this name. The EtcdUser has got nothing. */
@@ -32,6 +32,7 @@ export interface Grant {
   readonly earlier?: Given;
 }
 
+/** What etcd has been given for an EtcdUser: which generation of its spec, and which passwords. */
 export interface Given {
   /** Of the EtcdUser. */
   readonly generation: number;
@@ -48,6 +49,7 @@ export interface Given {
 /** How long `former` works after the Secret has got the newer user. */
 export const overlapMs = 3_600_000;
 
+/** The user name of one password, and the inputs from which the password is derived. */
 export interface Turn {
   readonly username: string;
   /** Twice the number of replacements, and one more for the second user. */
@@ -56,11 +58,11 @@ export interface Turn {
   readonly seed: string;
 }
 
-/** The Secret from which all passwords of EtcdUsers follow. So etcd has a password before the application sees it, and again after a restore. */
+/** The Secret from which all passwords of EtcdUsers are derived. So etcd has a password before the application sees it, and again after a restore. */
 export const seedName = (cluster: string): string => `${cluster}-password-seed`;
 export const seedKey = 'seed';
 
-/** Damaged notes are about no etcd cluster. */
+/** Parses the ConfigMap. A damaged one gives no grants, and an empty cluster ID. */
 export function readGrants({ data }: ConfigMap): Grants {
   const notes = jsonIn(data?.[grantsKey]);
   return areGrants(notes) ? { clusterID: notes.clusterID, grants: notes.grants } : { clusterID: '', grants: [] };

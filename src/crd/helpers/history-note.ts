@@ -10,7 +10,7 @@ export interface HistoryNote {
   /** When it was written; milliseconds since the epoch. */
   readonly at: number;
   readonly backup: BackupStatus;
-  /** The share of the history in the condition BackedUp. */
+  /** What the history contributes to the condition BackedUp. */
   readonly verdict: Verdict;
   /** The store says that another cluster has taken over. In the form of the annotation `replaced-by`. */
   readonly replacedBy?: string;
@@ -25,7 +25,7 @@ export const historyNoteKey = 'history.json';
 /** The controller writes the note this often, also if nothing has changed. So an old note tells that the controller cannot work. */
 export const historyNoteMs = 60_000;
 
-/** Undefined if somebody has damaged the note. The controller then writes it again. */
+/** Parses the note in the ConfigMap. Undefined if somebody has damaged it: the controller then writes it again. */
 export function historyNoteIn(configMap: ConfigMap | undefined): HistoryNote | undefined {
   const note = jsonIn(configMap?.data?.[historyNoteKey]);
   return isNote(note) ? note : undefined;

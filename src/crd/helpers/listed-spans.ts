@@ -1,2 +1,2 @@
-/** `status.backup` has only the newest so many interruptions, late spans, and spans that need a newer version. */
+/** How many of the newest interruptions, late spans, and spans that need a newer version `status.backup` lists. */
 export const listedSpans = 16;

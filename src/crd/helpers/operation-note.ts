@@ -8,7 +8,7 @@ import type { Restore } from '../schema/restore.ts';
 import type { RecoveryStatus, RestoreStatus } from '../schema/status.ts';
 import type { SwitchStatus } from '../schema/switch.ts';
 
-/** Times are in milliseconds since the epoch. */
+/** Identifies one EtcdOperation, also among those with the same name. Times are in milliseconds since the epoch. */
 export interface OperationIdentity {
   /** Name of the EtcdOperation. */
   readonly operation: string;
@@ -27,7 +27,7 @@ export const identityOf = ({ metadata, status }: EtcdOperation): OperationIdenti
   ...(status?.startTime === undefined ? {} : { acceptedAt: milliseconds(status.startTime) }),
 });
 
-/** Empty if the spec of the cluster has asked. An older operator has written only the name. */
+/** Names the EtcdOperation that a part of the status is for. Empty if the spec of the cluster has asked. An older operator has written only the name. */
 export interface OperationNote {
   readonly operation?: string;
   readonly operationUID?: string;
@@ -36,11 +36,14 @@ export interface OperationNote {
 export const noteFor = (asking: OperationIdentity | undefined): OperationNote =>
   withoutUndefined<OperationNote>({ operation: asking?.operation, operationUID: asking?.uid });
 
-/** `fits`: what else must be so for a note without a UID. */
+/** Whether the note is about this operation. `fits`: what else must be so for a note without a UID. */
 const isNoteOf = (note: OperationNote, { operation, uid }: OperationIdentity, fits: boolean): boolean =>
   note.operationUID === undefined ? note.operation === operation && fits : note.operationUID === uid;
 
-/** `claimCreatedAt`: of the PVC that gets the data. Before that PVC exists, two operations with the same `restore` ask for the same work. */
+/**
+ * Whether `status.restore` belongs to this operation. `claimCreatedAt`: of the PVC that gets the data. Before that PVC exists, two operations with the same
+ * `restore` ask for the same work.
+ */
 export function isOwnRestore(
   note: RestoreStatus,
   asking: OperationIdentity & { readonly restore: Restore | undefined },
@@ -50,7 +53,10 @@ export function isOwnRestore(
   return isNoteOf(note, asking, fits);
 }
 
-/** The time of the note is by the clock of the operator, which can be behind that of the API server. So the earlier of both times counts. */
+/**
+ * Whether the recovery belongs to this operation. The time of the note is by the clock of the operator, which can be behind that of the API server. So the
+ * earlier of both times counts.
+ */
 export function isOwnRecovery(note: RecoveryStatus, asking: OperationIdentity): boolean {
   const existedAt = Math.min(asking.createdAt, asking.acceptedAt ?? Infinity);
   return isNoteOf(note, asking, !isMadeSince(existedAt, milliseconds(note.time)));

@@ -12,7 +12,7 @@ import type { EtcdSnapshotSchedule } from '../schema/etcdsnapshotschedule.ts';
 import { annotations, labels, snapshotFinalizer } from '../labels.ts';
 import type { Condition } from '../schema/status.ts';
 
-/** The object that the operator has worked on. */
+/** The original object, on which the operator has worked before a backup tool restored it. */
 export interface Origin {
   readonly namespace: string;
   readonly name: string;
@@ -20,13 +20,13 @@ export interface Origin {
   readonly location?: Place;
 }
 
-/** Without the ServiceAccount: the author of an annotation must not choose the identity of a Pod. */
+/** Where a snapshot's data is. Without the ServiceAccount: the author of an annotation must not choose the identity of a Pod. */
 interface Place {
   readonly destination: Destination;
   readonly manifest: string;
 }
 
-/** The annotation that the object needs. Undefined: it has it. */
+/** The value of the origin annotation that the object needs. Undefined: it has it. */
 export function missingNote({ metadata }: KubeObject, location?: Place): string | undefined {
   const { namespace, name, uid, annotations: notes = {} } = metadata ?? {};
   const noted = originIn({ namespace, name, uid, location });
@@ -49,13 +49,13 @@ function originInExport(notes: Readonly<Record<string, string>>): Origin | undef
   return originIn({ ...Object(metadata), location: location ?? incompleteLocation });
 }
 
-/** By our note, or by what `kubectl apply` has kept of an exported object. */
+/** The origin by our annotation, or by what `kubectl apply` has kept of an exported object. */
 function notedOrigin({ metadata }: KubeObject): Origin | undefined {
   const notes = metadata?.annotations ?? {};
   return originIn(parsed(notes[annotations.origin])) ?? originInExport(notes);
 }
 
-/** Undefined also if somebody has used the object as a template for one with another name. */
+/** The recorded origin of the object. Undefined also if somebody has used the object as a template for one with another name. */
 export function originOf(object: KubeObject): Origin | undefined {
   const origin = notedOrigin(object);
   const { name = '' } = object.metadata ?? {};
@@ -71,33 +71,36 @@ function originIn({ namespace = '', name, uid, location }: Readonly<Record<strin
   return withoutUndefined<Origin>({ namespace, name, uid, location: isPlace ? { destination, manifest } : undefined });
 }
 
-/** People can write anything into an annotation. */
+/** Parses an annotation as an object, leniently: people can write anything there. */
 const parsed = (text: string | undefined): Readonly<Record<string, unknown>> => Object(jsonIn(text));
 
 type Reported = KubeObject & { readonly status?: { readonly conditions?: readonly Condition[] } | undefined };
 
-/** The operator writes the status before anything else. */
+/** Whether the operator has never worked on the object: it writes the status before anything else. */
 export const isUnseen = ({ status }: Reported): boolean => status?.conditions === undefined;
 
-/** `hasOtherSign` counts for an object without a note, as an earlier operator has left it. */
+/**
+ * Whether a backup tool or an export has brought the object back without its status. `hasOtherSign` counts for an object without the origin annotation, as an
+ * earlier operator has left it.
+ */
 export function cameBack(object: Reported, hasOtherSign = false): boolean {
   if (!isUnseen(object)) return false;
   if (notedOrigin(object) !== undefined) return originOf(object) !== undefined;
   return hasOtherSign || object.metadata?.labels?.['velero.io/restore-name'] !== undefined;
 }
 
-// An EtcdSnapshot that came back is sought until its data is found in the store.
+// Rediscovery: for an EtcdSnapshot that a backup tool has restored, the operator searches the store until it finds the data.
 
-/** The reason of the condition Complete remembers this, because each sign can go. */
+/** The reason of the condition Complete during rediscovery. It records that state, because each other indication can go. */
 export const soughtReason = 'CameBack';
 
 export const isNotedAsSought = ({ status }: EtcdSnapshot): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'Complete' && reason === soughtReason) === true;
 
-/** A backup tool creates one object after another, mostly the oldest first, and nothing says which one is the last. */
+/** How long to expect more restored objects. A backup tool creates one after another, mostly the oldest first, and nothing says which one is the last. */
 const quietMs = 60_000;
 
-/** Data that is older than its EtcdSnapshot also shows one that came back with its status. */
+/** Whether a backup tool has just restored the EtcdSnapshot. Data that is older than its object also shows one that came back with its status. */
 export function isJustBack(snapshot: EtcdSnapshot, now: number): boolean {
   const createdAt = milliseconds(snapshot.metadata?.creationTimestamp ?? '');
   const isBack = isNotedAsSought(snapshot) || milliseconds(snapshot.status?.completionTime ?? '') < createdAt;
@@ -118,11 +121,14 @@ export function isSought(snapshot: EtcdSnapshot, { cluster, schedule }: Creators
   return cameBack(snapshot, finalizers.includes(snapshotFinalizer) || isFromBefore);
 }
 
-/** The snapshot from before an upgrade names the UID of its cluster. */
+/** Whether the snapshot is of an earlier cluster with this name: the snapshot from before an upgrade names the UID of its cluster. */
 const isOfEarlierCluster = ({ metadata }: EtcdSnapshot, cluster: KubeObject | undefined): boolean =>
   ![undefined, cluster?.metadata?.uid].includes(metadata?.labels?.[labels.clusterUID]);
 
-/** A schedule creates no run from before its own creation, or from before its last run. The name says when the run was due. */
+/**
+ * Whether the schedule cannot have created this snapshot now: it creates no run from before its own creation, or from before its last run. The name says when
+ * the run was due.
+ */
 function isOfEarlierRun({ metadata }: EtcdSnapshot, schedule: EtcdSnapshotSchedule | undefined): boolean {
   const { name = '', labels: its = {}, creationTimestamp } = metadata ?? {};
   const [, of, due = ''] = /^(.+)-(\d{8}-\d{4})$/.exec(name) ?? [];

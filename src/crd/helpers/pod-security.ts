@@ -26,7 +26,7 @@ export const containerSecurity = ({ pod }: Spec): Raw<V1SecurityContext> => ({
   ...pod?.containerSecurityContext,
 });
 
-/** OpenShift lists each of its SecurityContextConstraints, mostly those that the Pod cannot use. The cause would be cut off. */
+/** Removes from OpenShift's refusal the SecurityContextConstraints that the Pod cannot use. It lists them all, and the cause would be cut off. */
 export const withoutUnusable = (refusal: string): string =>
   refusal
     .replaceAll(/(, )?provider "[^"]+": Forbidden: not usable by user or serviceaccount/g, '')
@@ -38,7 +38,7 @@ export const forRefusedUser = (refusal: string): string | undefined =>
     ? 'Set `pod.securityProfile` to Platform, and name no user or group in the security contexts of `pod`'
     : undefined;
 
-/** The kubelet says only that the user of the image is root, or a name. Undefined for its other messages. */
+/** Cause and remedy if the kubelet says that the user of the image is root, or a name. Undefined for its other messages. */
 export const withoutUser = (message = ''): string | undefined =>
   /has runAsNonRoot and image (will run as root|has non-numeric user)/.test(message)
     ? 'the Pod gets no user: remove `pod.securityProfile`, or set `pod.securityContext.runAsUser`'

@@ -84,13 +84,13 @@ function whyNoCandidate({ survivors, oldPVC }: DataLeft, { survivor, givenUp = [
 /** The status reports a loss this much later at most, because members that hang hold up an observation. */
 export const noticeMs = 10_000;
 
-/** The author of the operation could not know of this. `acceptedAt`: when the operator first saw the operation. */
+/** Whether `time` is so late that the author of the operation could not know of the event. `acceptedAt`: when the operator first saw the operation. */
 const isNewsTo = (acceptedAt: number, time: number): boolean => time > acceptedAt + noticeMs;
 
 export const availability = (status: EtcdClusterStatus | undefined): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === 'Available');
 
-/** The cluster was available in between, or possibly was. Members that a person has given up can have newer writes now. */
+/** Whether the cluster was available since the operation was accepted, or possibly was. Members that a person has given up can have newer writes now. */
 export const isLaterOutage = (status: EtcdClusterStatus | undefined, acceptedAt: number): boolean =>
   isNewsTo(acceptedAt, milliseconds(availability(status)?.lastTransitionTime ?? ''));
 

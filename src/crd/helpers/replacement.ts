@@ -9,17 +9,17 @@ export interface Successor {
   readonly name: string;
 }
 
-/** With the ID of the source, the note ends when a restore gives the source other data. */
+/** The value of the annotation `replaced-by`. It has the ID of the source, so it no longer applies when a restore gives the source other data. */
 export const replacementNote = (sourceID: string, { clusterID, name }: Successor): string =>
   `${sourceID}/${clusterID}/${name}`;
 
-/** Undefined if the note is damaged, or about other data. */
+/** Parses a `replacementNote`. Undefined if it is damaged, or about other data. */
 export function successorIn(note: string | undefined, sourceID: string | undefined): Successor | undefined {
   const [, of, clusterID = '', name = ''] =
     /^([\da-f]+)\/([1-9a-f][\da-f]{0,15})\/([-a-z\d]{1,63})$/.exec(note ?? '') ?? [];
   return of !== undefined && of === sourceID && of !== clusterID ? { clusterID, name } : undefined;
 }
 
-/** The fence is in the data, so nobody sees it while no member runs. The annotation stays. */
+/** The successor that the cluster's annotation names. The annotation stays readable while no member runs, unlike the fence, which is in the data. */
 export const notedSuccessor = ({ metadata, status }: EtcdCluster): Successor | undefined =>
   successorIn(metadata?.annotations?.[annotations.replacedBy], status?.clusterID);

@@ -12,7 +12,7 @@ export function dataAskedBy(restore: Restore | undefined): string {
   }[target];
 }
 
-/** The status knows the moment only until the next restore. */
+/** Describes the data that a restore or a recovery has brought. The status knows the point in time only until the next restore. */
 export function dataRestoredBy(
   restore: Restore | undefined,
   { survivor, newClusterID }: RecoveryStatus,

@@ -8,24 +8,24 @@ import { withoutUndefined } from '../../values/without-undefined.ts';
 const bucketOf = ({ type, s3, gcs, azure, volumeClaim }: Destination): string =>
   `${type} ${(s3 ?? gcs)?.bucket ?? azure?.container ?? volumeClaim?.claimName ?? ''}`;
 
-/** With the region: China has other buckets under the same names. */
+/** The region and the endpoint of a store. The region counts, because China has other buckets under the same names. */
 const addressOf = ({ s3, azure }: Destination): string =>
   `${s3?.region ?? ''} ${s3?.endpoint ?? azure?.serviceURL ?? ''}`.replace(/\/$/, '');
 
 export const isSameStore = (a: Destination, b: Destination): boolean =>
   bucketOf(a) === bucketOf(b) && addressOf(a) === addressOf(b);
 
-/** `later`, if it is another way into the same store. */
+/** `later`, if it leads to the same store with other settings, such as new Secrets. */
 export const otherWay = (known: Destination, later: Destination | undefined): Destination | undefined =>
   later !== undefined && isSameStore(known, later) ? unlessSame(known, later) : undefined;
 
-/** What a person has set on this very EtcdSnapshot. Only that can give the bucket another address. */
+/** The destination that a person has set on this very EtcdSnapshot, if it differs. Only that can give the bucket another address. */
 export function editedWay(known: Destination, { metadata, spec }: EtcdSnapshot): Destination | undefined {
   const own = (metadata?.generation ?? 1) > 1 ? spec.destination : undefined;
   return own !== undefined && bucketOf(own) === bucketOf(known) ? unlessSame(known, own) : undefined;
 }
 
-/** The data keeps its name, whatever prefix new snapshots get. */
+/** `later` with the known prefix, or undefined if that equals `known`. The data keeps its name, whatever prefix new snapshots get. */
 function unlessSame(known: Destination, later: Destination): Destination | undefined {
   const way = withoutUndefined<Destination>({ ...later, prefix: known.prefix });
   return same(way, known) ? undefined : way;

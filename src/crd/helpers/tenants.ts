@@ -3,13 +3,16 @@ import type { EtcdCluster, EtcdClusterSpec } from '../schema/etcdcluster.ts';
 
 const hasDelegations = ({ auth }: EtcdClusterSpec): boolean => (auth?.delegations ?? []).length > 0;
 
-/** No member is allowed to start on data without authentication. After the last tenant, only the spec can turn it off. */
+/** Whether members must not start on data without authentication. After the last tenant, only the spec can turn it off. */
 export function needsAuthInData({ spec, status }: EtcdCluster): boolean {
   const { tenants } = { ...status };
   return hasDelegations(spec) || (tenants !== undefined && (tenants.present || spec.auth?.enabled === true));
 }
 
-/** A mistake only until the first member starts: a cluster that has started so can get delegations later. */
+/**
+ * The message if the first restore would turn authentication off despite delegations. A mistake only until the first member starts: a cluster that has started
+ * so can get delegations later.
+ */
 export const openingRestore = (spec: EtcdClusterSpec): readonly string[] =>
   hasDelegations(spec) && spec.bootstrap?.restore?.auth === 'TurnOff'
     ? [

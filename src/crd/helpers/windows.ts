@@ -12,7 +12,7 @@ export interface Closed {
   readonly until?: number;
 }
 
-/** Undefined if changes are allowed now: a window is open, or there are no windows. */
+/** Until when all maintenance windows are closed. Undefined if changes are allowed now: a window is open, or there are no windows. */
 export function closedAt(windows: readonly Window[], now: number): Closed | undefined {
   if (windows.length === 0) return undefined;
   const [next] = windows.flatMap((window) => endsOrBegins(window, now) ?? []).sort((a, b) => a - b);
@@ -30,8 +30,8 @@ export function zoneNotes({ maintenance }: EtcdClusterSpec): readonly string[] {
   return zone === undefined ? [] : [readAsUTC('maintenance.windows: timeZone', zone)];
 }
 
-/** False for what earlier CRDs stored, such as February 30, and for rare forms of such days. */
+/** Whether the schedule ever fires. False for what earlier CRDs stored, such as February 30, and for rare forms of such days. */
 export const isSchedule = (schedule: string): boolean => nextAfter(schedule, 'UTC', 0) !== undefined;
 
-/** The API server can know time zones that the operator does not. */
+/** Whether the operator knows the time zone. The API server can know more. */
 export const isTimeZone = (timeZone = 'UTC'): boolean => nextAfter('0 0 * * *', timeZone, 0) !== undefined;

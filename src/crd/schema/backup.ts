@@ -9,7 +9,7 @@ import { annotations, labels } from './metadata.ts';
 import { patterns } from './patterns.ts';
 import { flag, list, memoryHasUnit, object, opaque, quantities, strings, text, unlessStored } from './schema.ts';
 
-/** Each recipient can open the snapshots alone. */
+/** The age recipients for which snapshots are encrypted. Each one can open them alone. */
 export const encryption = object('Who can open the snapshots.', {
   recipients: list(
     'Public keys of age. At most 16. An empty list: no encryption.',

@@ -16,5 +16,5 @@ export function checkIn({ check: given }: EtcdOperationSpec): Check {
   return { writesPerSecond, durationMs: durationMs(lasts), faults };
 }
 
-/** The Pod of the agent. Each operation has one name, so never two agents. */
+/** The name of the agent's Pod. Each operation has one name, so never two agents. */
 export const checkAgentName = ({ operation, uid }: CheckNote): string => `${operation}-${uid.slice(0, 8)}`;

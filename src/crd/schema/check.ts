@@ -7,7 +7,7 @@ import { choice, integer, list, object, text, time, word } from './schema.ts';
 
 const lasting = { least: '10s', most: '10m' };
 
-/** The member must be back before the next fault, and the agent must see writes go on after the last one. */
+/** The duration that each fault needs: the member must be back before the next fault, and the agent must see writes go on after the last one. */
 const secondsForFault = 20;
 
 const fault = choice('StopLeader or KillLeader.', ['StopLeader', 'KillLeader']);

@@ -21,7 +21,7 @@ const listOf = (item: string): string => `${item}(,${item})*`;
 /** `*`, values, ranges, steps, and lists of these. A step is at most as long as its field: each 90th minute of an hour does not exist. */
 const field = (value: string, step: string): string => listOf(`([*]|${value}(-${value})?)(/(${step}))?`);
 
-/** Whole, or their first three letters. */
+/** Matches names whole, or by their first three letters. */
 const named = (names: readonly string[]): string =>
   names.map((name) => name.replace(/^(...)(.+)/, '$1($2)?')).join('|');
 
@@ -41,11 +41,11 @@ const shortMonths = `${february}|0?[469]|11|(apr|jun|sep|nov)[a-z]*`;
 /** February 30 or April 31, without a day of the week that counts instead. */
 const never = `(?i) (${listOf('(30|31|30-31)')} +${listOf(`(${february})`)}|31 +${listOf(`(${shortMonths})`)}) +[*?]$`;
 
-/** CEL. A block of YAML ends with a line break. */
+/** CEL: the value is a cron schedule. It is trimmed, because a block of YAML ends with a line break. */
 export const isCron = (value: string): string =>
   `(${value}.trim().matches('${schedule}') && !${value}.trim().matches('${never}'))`;
 
-/** CEL. For a zone that the API server does not know, it puts its own error before the sentence of the rule. */
+/** CEL: the value is a time zone. For a zone that the API server does not know, it puts its own error before the sentence of the rule. */
 export const isZone = (value: string): string =>
   [
     `${value}.matches('^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+)*$')`,

@@ -19,13 +19,13 @@ export function secondsOf(field: string): string {
 
 const seconds = (bound: string): string => (durationMs(bound) / 1000).toFixed(1);
 
-/** CEL that is false for any other text, and never fails. */
+/** CEL: the field is a duration within the bounds. False for any other text, and never fails. */
 export const isDuration = (field: string, { least = '1s', most = '999999h' }: Bounds = {}): string =>
   `(${field}.matches('${durationPattern}') && [${secondsOf(field)}].all(s, s >= ${seconds(least)} && s <= ${seconds(most)}))`;
 
 interface DurationOptions extends Bounds {
   readonly default?: string;
-  /** The value that turns the matter off. */
+  /** The value that turns the feature off. */
   readonly off?: string;
 }
 

@@ -37,7 +37,7 @@ const takeMember: readonly OperationType[] = [...needMember, 'Defragment'];
 
 const isOneOf = (some: readonly OperationType[]): string => `self.type in ['${some.join("', '")}']`;
 
-/** For fields that can be absent. */
+/** CEL: an optional field is immutable. */
 const isKept = (field: string): string =>
   `has(self.${field}) == has(oldSelf.${field}) && (!has(self.${field}) || self.${field} == oldSelf.${field})`;
 

@@ -1,4 +1,4 @@
-// EtcdUser: a user of etcd for one application, and the Secret with its login. The only source of its types and its CRD.
+// EtcdUser: a user of etcd for one application, and the Secret with its credentials. The only source of its types and its CRD.
 import { Type, type Static } from '@sinclair/typebox';
 import type { KubeObject } from '../../kube/objects.ts';
 import { permission } from './auth.ts';

@@ -14,8 +14,8 @@ const window = object('A time in which changes can reach the members.', {
 const mostWindows = 16;
 
 /**
- * Only the list has a stored value, so it has the rules. A stored value also passes while others in the list change.
- * Kubernetes cannot estimate the cost of a loop over the stored list, so the loop is over its places.
+ * A rule for one field of each window. Only the list has a stored value, so it has the rules. A stored value also passes while others in the list change.
+ * Kubernetes cannot estimate the cost of a loop over the stored list, so the loop is over its indexes.
  */
 function ofEachWindow(field: string, isRight: (value: string) => string, message: string): Rule {
   const places = `[${Array.from({ length: mostWindows }, (_, i) => i).join(', ')}]`;

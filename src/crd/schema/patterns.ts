@@ -27,9 +27,9 @@ export const patterns = {
   interval: '^[0-9]{1,6}(ms|([.][0-9]{1,3})?s)$',
   /** A DNS name, with or without a wildcard in front, or an IP address. */
   serverName: `^(([*][.])?${dnsName}|${ipv4}|${ipv6})$`,
-  /** The name of a Secret, or its end. */
-  /** Part of a regular expression. */
+  /** The name of a namespace. Part of a regular expression: without anchors. */
   namespace: '[a-z0-9]([-a-z0-9]*[a-z0-9])?',
+  /** The name of a Secret, or its end. */
   secretName: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$',
   /** Scheme, host and port. */
   clientURL: '^https?://([-_.a-zA-Z0-9]+|[[][0-9a-fA-F:.]+])(:[0-9]{1,5})?/?$',
@@ -46,7 +46,7 @@ const minor = Object.keys(minors)
 export const versionPattern = `^v?(${minor})[.](0|[1-9][0-9]{0,4})$`;
 export const longestName = 50;
 export const longestOperation = 63;
-/** The EtcdSnapshots of a schedule have its name, a date and a time. */
+/** Shorter than other names: the EtcdSnapshots of a schedule have its name, a date and a time. */
 export const longestSchedule = 42;
 export const sizes = [0, 1, 3, 5, 7, 9] as const;
 
@@ -59,7 +59,10 @@ export const isSecretKey = (key: string): boolean => /^[\w.-]{1,253}$/.test(key)
 export const reservedPrefix = 'etcdoperator.dev/';
 export const reservedLabels = ['app.kubernetes.io/name', 'app.kubernetes.io/managed-by'] as const;
 
-/** Argo CD deletes objects that have its label, have no owner, and are not in Git. PVCs and scheduled EtcdSnapshots have no owner. */
+/**
+ * Labels that are reserved on objects without an owner, such as PVCs and scheduled EtcdSnapshots. Argo CD deletes objects that have its label, have no owner,
+ * and are not in Git.
+ */
 export const instanceLabels = ['app.kubernetes.io/instance', 'argocd.argoproj.io/instance'] as const;
 
 /** On a PVC, annotations with these prefixes decide which volume Kubernetes binds. */

@@ -20,6 +20,6 @@ export type Phase = (typeof phases)[number];
 /** Of `status.standby`. Only a Switch leads beyond the first two. */
 export type StandbyPhase = 'Copying' | 'Following' | 'Fencing' | 'TakingBack' | 'TakingOver' | 'TakenOver';
 
-/** The cluster is a copy: it answers no linearizable read, and its data can be replaced at any time. */
+/** Whether the cluster is still a standby: it answers no linearizable read, and its data can be replaced at any time. */
 export const isStandby = ({ spec, status }: EtcdCluster): boolean =>
   spec.standby !== undefined && status?.standby?.phase !== 'TakenOver';

@@ -41,7 +41,7 @@ const location = object(
   },
 );
 
-/** No field has a default: that would change stored objects, and the Pod of a restore that is under way. */
+/** The fields of the recovery target. None has a default: that would change stored objects, and the Pod of a restore that is under way. */
 const moment = {
   target: Type.Optional(
     choice(
@@ -72,7 +72,7 @@ const momentRules = [
   },
 ].map(unlessStored);
 
-/** Clients of the cluster have seen later revisions than the moment has. */
+/** Forbids `revisionJump` in a point-in-time restore in place: clients of the cluster have seen later revisions than the target has. */
 const ownJump = unlessStored({
   rule: "!has(self.revisionJump) || !has(self.target) || self.target == 'Snapshot'",
   message: messages.restoreJump,

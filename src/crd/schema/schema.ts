@@ -13,8 +13,8 @@ export interface Rule {
 }
 
 /**
- * For a rule that is stricter than an earlier CRD: a stored value passes until it changes. Before 1.33, Kubernetes checks the rules of the spec
- * at each write of the status, and an operator that cannot write the status repairs nothing. Items of a list without keys have no stored value.
+ * Ratchets a rule that is stricter than an earlier CRD: a stored value passes until it changes. Before 1.33, Kubernetes checks the rules of the spec at each
+ * write of the status, and an operator that cannot write the status repairs nothing. Items of a list without keys have no stored value.
  */
 export function unlessStored({ rule, ...rest }: Rule): Rule {
   return { rule: `(oldSelf.hasValue() && oldSelf.value() == self) || (${rule})`, ...rest, optionalOldSelf: true };
@@ -38,6 +38,7 @@ export function object<P extends TProperties>(description: string, properties: P
   return Type.Object(properties, keywords(description, options));
 }
 
+/** A string field, by default of at most 253 characters. */
 export function text(description: string, options: Options = {}): TUnsafe<string> {
   return Type.Unsafe<string>({ type: 'string', maxLength: 253, ...keywords(description, options) });
 }
@@ -60,10 +61,12 @@ export function integer(description: string, options: Options = {}): TUnsafe<num
   return Type.Unsafe<number>({ type: 'integer', format: 'int32', ...keywords(description, options) });
 }
 
+/** A boolean field. */
 export function flag(description: string, options: Options = {}): TUnsafe<boolean> {
   return Type.Unsafe<boolean>({ type: 'boolean', ...keywords(description, options) });
 }
 
+/** An RFC 3339 timestamp field. */
 export function time(description: string): TUnsafe<string> {
   return Type.Unsafe<string>({ type: 'string', format: 'date-time', description });
 }

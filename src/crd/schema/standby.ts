@@ -1,4 +1,4 @@
-// The schemas of `spec.standby` and `status.standby`: a cluster that is the copy of another etcd, until it takes over.
+// The schemas of `spec.standby` and `status.standby`: a cluster that replicates another etcd, until it takes over.
 import { Type, type Static } from '@sinclair/typebox';
 import { messages } from './messages.ts';
 import { patterns } from './patterns.ts';
@@ -77,7 +77,7 @@ export const standby = object(
   { rules: [{ rule: "has(self.endpoints) == (self.source == 'Endpoints')", message: messages.standbyEndpoints }] },
 );
 
-/** For the spec. */
+/** Rules for the spec: a standby has neither a restore nor storage in memory. */
 export const besideStandby: readonly Rule[] = [
   {
     rule: '!has(self.standby) || !has(self.bootstrap) || !has(self.bootstrap.restore)',
@@ -95,7 +95,7 @@ export const besideStandby: readonly Rule[] = [
 const isIn = (status: string, ...phases: readonly StandbyPhase[]): string =>
   `has(${status}.standby) && ${status}.standby.phase in [${phases.map((phase) => `'${phase}'`).join(', ')}]`;
 
-/** For the whole object. */
+/** Rules for the whole object: `spec.standby` cannot be added later, and is removed only after the takeover. */
 export const standbyChanges: readonly Rule[] = [
   { rule: '!has(self.spec.standby) || has(oldSelf.spec.standby)', message: messages.standbyAdded },
   {
@@ -104,10 +104,10 @@ export const standbyChanges: readonly Rule[] = [
   },
 ];
 
-/** CEL for the status: the copy can begin again, with other members and another cluster ID. */
+/** CEL for the status: the standby can begin again, with other members and another cluster ID. */
 export const canBeginAgain = isIn('oldSelf', 'Copying', 'Following');
 
-/** For the status. A copy that has possibly accepted a write never follows again. */
+/** Rule for the status: a standby that has possibly accepted a write never follows again. */
 export const onlyForward: Rule = {
   rule: `!has(oldSelf.standby) || (oldSelf.standby.phase == 'TakenOver' ? !has(self.standby) || self.standby.phase == 'TakenOver' : oldSelf.standby.phase != 'TakingOver' || (${isIn('self', 'TakingOver', 'TakenOver')}))`,
   message: messages.standbyForward,

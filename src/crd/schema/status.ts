@@ -210,7 +210,7 @@ export const observedGeneration = Type.Unsafe<number>({
   description: 'The generation of the spec that this status is about. -1: the operator has not seen the object yet.',
 });
 
-/** The status notes a recovery in the same write that begins it. */
+/** CEL: this write begins a recovery. The status notes a recovery in the same write that begins it. */
 const begins = 'has(self.recoveries) && (!has(oldSelf.recoveries) || self.recoveries != oldSelf.recoveries)';
 
 const writtenOnce: readonly Rule[] = [

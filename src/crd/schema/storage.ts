@@ -16,7 +16,7 @@ const sizeRules: readonly Rule[] = [
 
 const [now, before] = ['self.spec.storage', 'oldSelf.spec.storage'];
 
-/** Before the first member starts, everything can be corrected: nothing is on the volumes yet. */
+/** CEL: the first member has not started. Until then everything can be corrected: nothing is on the volumes yet. */
 const notStarted =
   '!has(oldSelf.status) || (!has(oldSelf.status.clusterID) && (!has(oldSelf.status.bootstrap) || !has(oldSelf.status.bootstrap.startTime)))';
 
@@ -25,10 +25,10 @@ const isSameClass = `has(${now}.storageClassName) == has(${before}.storageClassN
 const [sizeNow, sizeBefore] = [`string(${now}.size)`, `string(${before}.size)`];
 const isAtLeast = (size: string): string => `quantity(${sizeNow}).compareTo(quantity(${size})) >= 0`;
 
-/** A size that the volumes never got can be set back. */
+/** CEL: the size is at least that of the volumes. So a size that they never got can be set back. */
 const fitsVolumes = `(has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) && ${isAtLeast('oldSelf.status.volumeSize')})`;
 
-/** For the whole object, because they need the status. */
+/** Rules for changes of size, class and medium. They are on the whole object, because they need the status. */
 export const storageChanges: readonly Rule[] = [
   {
     rule: `${notStarted} || !isQuantity(${sizeNow}) || !isQuantity(${sizeBefore}) || ${isAtLeast(sizeBefore)} || ${fitsVolumes}`,

@@ -98,7 +98,7 @@ const peer = object(
   { default: { mode: 'Disabled' } },
 );
 
-/** Those without known weaknesses that etcd accepts from 3.4 to 3.7. */
+/** The cipher suites without known weaknesses that etcd accepts from 3.4 to 3.7. */
 const cipherSuites = [
   neededCipher,
   'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384',

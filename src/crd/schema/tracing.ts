@@ -30,7 +30,7 @@ export const tracing = object(
   },
 );
 
-/** For `spec.etcd`. Without the field `tracing`, these flags work in extraArgs. */
+/** Rule for `spec.etcd`: either the field `tracing`, or tracing flags in extraArgs. */
 export const tracesOneWay: Rule = {
   rule: "!has(self.tracing) || !has(self.extraArgs) || self.extraArgs.all(k, !k.contains('distributed-tracing'))",
   message: messages.tracingTwice,
