@@ -1,4 +1,4 @@
-// The cluster version that each RPC requires. `MemberCall.request` enforces this table, and an RPC without a row does not compile. Pure.
+// The cluster version that each RPC requires. `MemberCall.sendUnary` enforces this table, and an RPC without a row does not compile. Pure.
 // Danger avoided: a newer member puts a request into the raft log, and each older member panics on that entry, also after a restart.
 // Before you add an RPC or a field of a request, read docs/decisions/0042-calls-across-versions.md.
 import { EtcdError } from '../errors.ts';
