@@ -88,7 +88,9 @@ export const annotations = {
   /** On a Pod: the hash of its settings without the image, and the hash of the image. An image Pod has only the first one. */
   podHash: `${group}/pod-hash`,
   imageHash: `${group}/image-hash`,
-  /** On a Pod beside the members: the hash of its settings. While it waits, a Pod with other settings replaces it. On an EtcdSnapshot: those of its last retry. */
+  /**
+   * On a Pod beside the members: the hash of its settings. While it waits, a Pod with other settings replaces it. On an EtcdSnapshot: those of its last retry.
+   */
   settingsHash: `${group}/settings-hash`,
   /** On a Pod: the image of each container as the operator wrote it. A webhook can replace the image in the Pod itself. */
   images: `${group}/images`,
