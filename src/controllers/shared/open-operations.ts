@@ -24,7 +24,7 @@ export class OpenOperations {
   readonly #namespaces = new Map<string, Namespace>();
   readonly #isWatching: () => boolean;
 
-  /** `isWatching`: a watch calls `note` for each change. Default: each call of `list` makes a request. */
+  /** `isWatching`: a watch calls `note` for each change. Default: each call of `listForCluster` makes a request. */
   constructor(isWatching: () => boolean = () => false) {
     this.#isWatching = isWatching;
   }

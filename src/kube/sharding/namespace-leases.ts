@@ -1,5 +1,5 @@
 // Which installation of the operator works in a namespace: the one that holds the Lease there. Two installations can watch the same namespace,
-// but only one of them works. All replicas of an installation are the same holder, and each one asks for its share of the namespaces.
+// but only one of them works. All replicas of an installation are the same holder, and each one asks for the namespaces of its shards.
 // Danger avoided: whoever has `edit` in a namespace can write its Leases. So no Lease stops the work in another namespace.
 import { isInEndingNamespace, KubeError } from '../../errors.ts';
 import { pause, type Clock } from '../clock.ts';
