@@ -3,10 +3,10 @@ import type { Observed } from '../observed/observed.ts';
 import type { Task } from '../observed/operation.ts';
 import { acceptedTasks } from './wanted.ts';
 
-/** The oldest first. */
+/** The accepted CheckPerformance operations without a verdict, the oldest first. */
 export const openChecks = (o: Observed): readonly Task[] =>
   acceptedTasks(o, 'CheckPerformance').filter(({ check }) => check?.verdict === undefined);
 
-/** The one that the status notes. Undefined after its verdict, and after its deletion. */
+/** The CheckPerformance that `status.check` names. Undefined after its verdict, and after its deletion. */
 export const runningCheck = (o: Observed): Task | undefined =>
   openChecks(o).find(({ check }) => check?.uid === o.cluster.status?.check?.uid);

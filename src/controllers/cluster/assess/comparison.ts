@@ -23,8 +23,9 @@ import {
 import { tasksOfEarlierSeconds } from './wanted.ts';
 
 /**
- * The check at boot runs before a member serves. Members that start together wait 7 s for each other member, and compare nothing. So a member
- * starts without the check while the others are no quorum, and the operator compares them afterwards.
+ * Whether the member starts without etcd's corruption check at boot. The check at boot runs before a member serves. Members that start together wait 7 s
+ * for each other member, and compare nothing. So a member starts without the check while the others are no quorum, and the operator compares them
+ * afterwards.
  */
 export function startsUnchecked(o: Observed, m: Member): boolean {
   const voters = presumedVoters(o);
@@ -36,7 +37,10 @@ export function startsUnchecked(o: Observed, m: Member): boolean {
 const fewest = (voters: readonly Member[]): number =>
   quorum(voters.filter(({ latch }) => latch.removed === undefined).length);
 
-/** A leader that ends tries for up to 7 s to move leadership to the others, which have ended already. */
+/**
+ * Whether the container runs, and the Pod is not terminating. A terminating leader tries for up to 7 s to move leadership to the others, which have ended
+ * already.
+ */
 const isRunning = ({ pod }: Member): boolean => pod?.container.state === 'running' && !pod.deleting;
 
 const hasOtherData = (m: Member): boolean => isDoubted(m.latch) || hasFailedCheck(m);
@@ -52,7 +56,10 @@ export const isUnchecked = (o: Observed, { ticket, latch }: Member): boolean =>
   !hasBootCheck(ticket.data) &&
   hasBootCheck(versionVariables(o.cluster.spec, latch.version ?? latchedVersion(o) ?? ''));
 
-/** After a compaction, a member with other data passes the check at boot. So a note about other data needs a comparison too. */
+/**
+ * Whether the member started without the check at boot, or is noted as different. After a compaction, a member with other data passes the check at boot.
+ * So a note about other data needs a comparison too.
+ */
 export const awaitsComparison = (o: Observed, m: Member): boolean => isUnchecked(o, m) || m.latch.data === 'Differs';
 
 /** Why the data of the voters possibly differs. The only voter has nothing to compare. */
@@ -68,7 +75,10 @@ export function doubts(o: Observed): readonly string[] {
   ];
 }
 
-/** Only another comparison ends this doubt. The EtcdOperation that asked for the last one is complete as soon as the status has the hashes. */
+/**
+ * Whether `status.integrity` has different hashes for the voters. Only another comparison ends this doubt. The EtcdOperation that asked for the last one
+ * is complete as soon as the status has the hashes.
+ */
 function hasFoundDifference(o: Observed): boolean {
   const { members = [] } = o.cluster.status?.integrity ?? {};
   const ofVoters = members.filter(({ name }) => o.members.some((m) => m.name === name && isVoter(m)));
@@ -94,7 +104,7 @@ export function groupsByData(o: Observed): readonly (readonly Member[])[] {
   return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 
-/** Different hashes do not say which data is right: more than half of all voters decide. The only voter has nothing to compare. */
+/** The voters whose hash a majority of all voters has: different hashes alone do not say which data is right. The only voter has nothing to compare. */
 export function votersWithRightData(o: Observed): readonly Member[] {
   const count = voterCount(o);
   return count === 1 ? healthyVoters(o) : (groupsByData(o).find((group) => group.length >= quorum(count)) ?? []);
@@ -102,7 +112,7 @@ export function votersWithRightData(o: Observed): readonly Member[] {
 
 // Which voters have other data than most voters. Different hashes say only that members differ: more than half of all voters decide.
 
-/** While etcd compacts a database without any key, hashes differ for a second. Damage stays. */
+/** How long a difference must last to count. While etcd compacts a database without any key, hashes differ for a second. Damage stays. */
 const falseAlarmMs = 3_000;
 
 /** Without a majority a person must act, so the operator waits longer for a false alarm to end. */
@@ -135,7 +145,7 @@ export function areAllEqual(o: Observed): boolean {
 export const isUndecided = (o: Observed): boolean =>
   votersWithRightData(o).length === 0 && groupsByData(o).length > 1 && hasLasted(o, undecidedMs);
 
-/** The leader gives its data to each new member, right or wrong. Also true while no leader is known. */
+/** Whether the leader is not among the voters with the right data, or is unknown. The leader gives its data to each new member, right or wrong. */
 export function isLedWrongly(o: Observed): boolean {
   const leader = leaderOf(o);
   return leader === undefined || !votersWithRightData(o).includes(leader);

@@ -15,13 +15,19 @@ import type { Observed, Timer } from '../observed/observed.ts';
 import { answerOf, healthyVoters, isHealthy, isVoter, leaderOf } from './members.ts';
 import { idOf, misjudgedTimer, probesTimer, seenFor, unprovenTimer } from './timers.ts';
 
-/** After a failed probe the next result comes within 5 s. */
+/** A probe count that stands still for so long proves a connection. After a failed probe the next result comes within 5 s. */
 const standsMs = 10_000;
 
-/** While probes succeed, the number of results stands still for at least 15 s in each half minute. */
+/**
+ * After so long without proof, a reported connection counts as broken. While probes succeed, the number of results stands still for at least 15 s in each
+ * half minute.
+ */
 const unprovenMs = 45_000;
 
-/** False also where the member reports no connections. */
+/**
+ * Whether the member has a connection to the peer: by its report, by a read through the leader, or by its probes. False also where it reports no
+ * connections.
+ */
 export const isConnected = (o: Observed, m: Member, peer: Member): boolean =>
   answerOf(m)?.activePeers !== undefined &&
   (reportsConnection(m, peer) || isLedBy(m, peer) || isLedBy(peer, m) || isProven(o, m, peer));
@@ -52,7 +58,7 @@ export function isDisconnected(o: Observed, m: Member, peer: Member): boolean | 
   return !reportsConnection(m, peer) || seenFor(o, unprovenTimer(m, peer), unprovenMs);
 }
 
-/** The probes decide within two minutes. */
+/** A reported connection that the probes have neither proved nor disproved yet. They decide within two minutes. */
 export const isUndecided = (o: Observed, m: Member, peer: Member): boolean =>
   reportsConnection(m, peer) &&
   countOf(m, peer) !== undefined &&
@@ -65,13 +71,14 @@ export const timedConnections = (o: Observed): readonly Timer[] => [
   ...misjudged(o),
 ];
 
-/** The leader needs a moment to connect to a member that has just started. */
+/** How long the leader can report a healthy voter as inactive before that counts. The leader needs a moment to connect to a member that has just started. */
 const misjudgedMs = 2_000;
 
 /** The leader has taken this healthy voter for inactive for longer than a start takes. */
 export const leaderMisjudges = (o: Observed, leader: Member, peer: Member, ms = misjudgedMs): boolean =>
   seenFor(o, misjudgedTimer(leader, peer), ms);
 
+/** The timers of healthy voters to which the leader reports no connection. */
 function misjudged(o: Observed): readonly Timer[] {
   const leader = leaderOf(o);
   if (leader === undefined || answerOf(leader)?.activePeers === undefined) return [];
@@ -92,7 +99,7 @@ function isProven(o: Observed, m: Member, peer: Member): boolean {
   return count !== undefined && seenFor(o, probesTimer(m, peer, count), standsMs);
 }
 
-/** As the member reports it, right or wrong. */
+/** Whether the member lists the peer as active, right or wrong. */
 export const reportsConnection = (m: Member, peer: Member): boolean =>
   answerOf(m)?.activePeers?.includes(idOf(peer)) === true;
 const countOf = (m: Member, peer: Member): number | undefined => answerOf(m)?.probes?.[idOf(peer)];

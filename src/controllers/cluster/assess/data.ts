@@ -22,11 +22,11 @@ const startsEmpty = ({ cluster: { status } }: Observed, { name, pod }: Member): 
 export const isInconsistent = (m: Member): boolean =>
   !m.answer.reachable && m.pod?.container.end?.cause === 'DataDiffers';
 
-/** Why the data of this member is lost for good. Only reads by name count as a proof, never a list. */
+/** Why the data of a member in the membership list is lost for good. Only reads by name count as a proof, never a list. */
 export const whyLost = (o: Observed, m: Member): string | undefined =>
   m.listed === undefined ? undefined : whyDataGone(o, m);
 
-/** Two reads by name prove the loss: there is no Pod, and there was no PVC. */
+/** Why data in memory is lost. Two reads by name prove the loss: there is no Pod, and there was no PVC. */
 function whyMemoryLost(m: Member): string | undefined {
   if (m.pod === undefined) {
     const isGone = m.podGone === true && m.claimGone === true;
@@ -35,10 +35,12 @@ function whyMemoryLost(m: Member): string | undefined {
   return isEmptied(m) ? 'its data was in memory, and its node has restarted' : undefined;
 }
 
+/** Why the PVC or the volume of the member is lost. Undefined if neither is. */
 export const whyDiskLost = (m: Member): string | undefined =>
   m.claim === undefined ? whyClaimLost(m) : whyVolumeLost(m, m.claim);
 const whyClaimLost = (m: Member): string | undefined => (m.claimGone === true ? 'its PVC is deleted' : undefined);
 
+/** Why this PVC no longer has the data of the member: its volume is lost, or PVC or volume were replaced. */
 export function whyVolumeLost({ latch }: Member, claim: NonNullable<Member['claim']>): string | undefined {
   if (claim.phase === 'Lost') return 'its PVC has lost its volume';
   if (claim.volumeGone === true) return 'its volume is deleted';

@@ -37,11 +37,13 @@ export const isPreparing = ({ now }: Observed, { answer, pod, ticket }: Member):
   now - (pod.createdAt ?? 0) < preparingMs &&
   defragmentsAtStart(ticket?.data ?? {});
 
+/** The container runs for the first time in this Pod, and is not ready yet. */
 const isFirstProcess = ({ container, containersReady }: PodFacts): boolean =>
   container.state === 'running' && container.end === undefined && !containersReady;
 
 const preparingMs = 600_000;
 
+/** Whether Kubernetes shows the member as down: its Pod is missing, terminating or not ready, or its node is dead. */
 export function isVisiblyDown(o: Observed, m: Member): boolean {
   const { pod } = m;
   if (pod === undefined || pod.deleting || pod.container.state !== 'running' || !pod.containersReady) return true;
@@ -71,24 +73,28 @@ export function specNeverRan(o: Observed, m: Member): boolean {
 /** etcd ended without an error, so the kubelet starts it again. The kubelet can wait for some minutes before that. */
 const wasStopped = ({ container }: PodFacts): boolean => container.end?.code === 0;
 
-/** For longer than scheduling, attaching a volume and pulling an image usually take. */
+/** No member has started with this spec, for longer than scheduling, attaching a volume and pulling an image usually take. */
 export const specFailsToStart = (o: Observed, m: Member): boolean =>
   specNeverRan(o, m) && seenFor(o, unstartedTimer(m), unstartedMs);
 
+/** A voter that has got its new Pod or image in a rollout, and is not healthy yet. */
 export const isReturning = (o: Observed, m: Member): boolean =>
   isVoter(m) && m.pod !== undefined && !isHealthy(m) && !isOutdated(o, m) && isRollingOut(o, m);
 
-/** The status names the last member of a rollout until it is back. */
+/** Whether a rollout is in progress. The status names the last member of a rollout until it is back. */
 const isRollingOut = (o: Observed, m: Member): boolean =>
   membersBehind(o).length > 0 || o.cluster.status?.rollout?.member === m.name;
 
-/** Only for as long as a restart usually takes. */
+/** A voter that is not back after its rollout, but only for as long as a restart usually takes. */
 export const isRestarting = (o: Observed, m: Member): boolean =>
   isReturning(o, m) && !seenFor(o, unstartedTimer(m), unstartedMs);
 
 const unstartedMs = 20_000;
 
-/** Do not blame the spec when a member cannot be scheduled: its replacement shows the same problem. */
+/**
+ * Whether the new spec is taken as the reason why the member does not run. Do not blame the spec when a member cannot be scheduled: its replacement shows
+ * the same problem.
+ */
 export const isBlamedOnSpec = (o: Observed, m: Member): boolean =>
   specNeverRan(o, m) && m.pod?.node !== undefined && !isOutdated(o, m) && !wasDownBefore(o, m);
 
@@ -102,11 +108,11 @@ function wasDownBefore(o: Observed, m: Member): boolean {
 
 const longerThanRestartMs = 15_000;
 
-/** For example, etcd refuses a flag. A new member shows that only when it joins. */
+/** Whether etcd exits because of the new spec. For example, etcd refuses a flag. A new member shows that only when it joins. */
 export const crashesOnSpec = (o: Observed, m: Member): boolean =>
   m.pod?.container.state === 'exited' && isBlamedOnSpec(o, m);
 
-/** Log entries. At a few thousand writes a second this is a tenth of a second. */
+/** The most log entries that a learner can lag and count as caught up. At a few thousand writes a second this is a tenth of a second. */
 export const caughtUp = 300;
 
 /** For a large database, the raft snapshot of the leader takes minutes. Until its end, the learner has no data. */
@@ -135,5 +141,5 @@ export const isAnnouncing = (o: Observed, m: Member): boolean =>
 export const announcingMs = (o: Observed): number =>
   5_000 + 2 * (timingMs(o.cluster.spec.etcd.electionTimeout) ?? 1_000);
 
-/** The timer also counts the start of the container. */
+/** Added to the wait for an announcement. The timer also counts the start of the container. */
 const startMarginMs = 25_000;

@@ -38,6 +38,7 @@ export function latchedVersion({ cluster, members }: Observed): string | undefin
   return found?.latch.version ?? cluster.status?.bootstrap?.version;
 }
 
+/** Whether the latch records that the member has run. */
 export const hasStarted = (m: Member): boolean => m.latch.started !== undefined;
 
 /** From now on this member can never start on an empty disk. */
@@ -54,7 +55,7 @@ export const wasKnown = (m: Member): boolean =>
   m.latch.removed !== undefined ||
   m.ticket?.voided === true;
 
-/** PVCs that the operator creates have a note of the version from the start. */
+/** Whether the operator created this member. PVCs that the operator creates have a note of the version from the start. */
 const isMadeByUs = (m: Member): boolean =>
   m.claim === undefined ? m.pod !== undefined : m.latch.version !== undefined;
 

@@ -7,15 +7,16 @@ import { areFirstMembersFinal } from './identity.ts';
 import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 
+/** Where a member keeps its data: `Disk` or `Memory`. */
 export type Medium = EtcdClusterSpec['storage']['medium'];
 
 type Seen = Pick<Observed, 'cluster' | 'members'>;
 
-/** By the Pod, or else by the PVC. */
+/** The storage medium by the Pod, or else by the PVC. Undefined without both. */
 export const mediumSeen = ({ pod, claim }: Member): Medium | undefined =>
   pod?.medium ?? (claim === undefined ? undefined : 'Disk');
 
-/** Without Pod and PVC, the ticket says it: the operator notes the medium there before a member starts. */
+/** The storage medium of a member. Without Pod and PVC, the ticket says it: the operator notes the medium there before a member starts. */
 export const mediumOf = (o: Seen, m: Member): Medium => mediumSeen(m) ?? m.ticket?.medium ?? mediumOfAll(o);
 
 export const isInMemory = (o: Seen, m: Member): boolean => mediumOf(o, m) === 'Memory';
@@ -43,7 +44,7 @@ export function mediumOfNew(o: Seen): Medium {
   return areFirstMembersFinal(o) && updatePolicy !== 'Replace' && mediaOf(o).includes('Disk') ? 'Disk' : medium;
 }
 
-/** A change of the medium needs a new member, to which etcd copies the data. */
+/** How the medium of the member differs from the spec. A change of the medium needs a new member, to which etcd copies the data. */
 export function whyOtherMedium(o: Seen, m: Member): string | undefined {
   const has = mediumOf(o, m);
   if (has === o.cluster.spec.storage.medium) return undefined;
@@ -52,4 +53,5 @@ export function whyOtherMedium(o: Seen, m: Member): string | undefined {
     : 'its data is on a volume, and the spec asks for memory';
 }
 
+/** The member has its data in memory, and the spec asks for a volume. */
 export const isLeavingMemory = (o: Seen, m: Member): boolean => isInMemory(o, m) && whyOtherMedium(o, m) !== undefined;

@@ -9,7 +9,7 @@ import { hasStarted, isFormer } from './identity.ts';
 
 export type Reachable = Extract<Answer, { reachable: true }>;
 
-/** Undefined also where another member answers at the address of this one. */
+/** The answer of a reachable member. Undefined also where another member answers at its address. */
 export function answerOf(m: Member): Reachable | undefined {
   if (!m.answer.reachable) return undefined;
   return m.listed === undefined || m.listed.id === m.answer.memberID ? m.answer : undefined;
@@ -18,7 +18,7 @@ export function answerOf(m: Member): Reachable | undefined {
 export const listedMembers = (o: Pick<Observed, 'membership'>): readonly ListedMember[] =>
   o.membership.known ? o.membership.members : [];
 
-/** The form in which a ticket lists them. */
+/** The names and peer URLs of the membership list, in the form in which a ticket lists them. */
 export const listedPeers = (o: Observed): readonly { name: string; peerURL: string }[] =>
   listedMembers(o).flatMap(({ name, peerURLs }) => peerURLs.map((peerURL) => ({ name, peerURL })));
 export const isVoter = (m: Member): boolean => m.listed?.isLearner === false;
@@ -38,9 +38,13 @@ export function presumedVoters(o: Observed): readonly Member[] {
   );
 }
 
-/** A voter that the operator is removing has the same label. After a promotion, the member knows it before its label says so. */
+/**
+ * Whether the member is a learner by the label of its Pod. A voter that the operator is removing has the same label. After a promotion, the member knows
+ * it before its label says so.
+ */
 const isLabeledLearner = ({ pod, answer, latch: { removed } }: Member): boolean =>
   pod?.role === 'learner' && !isDeparture(removed) && !(answer.reachable && !answer.isLearner);
+/** The Pod is ready to start, and only its ticket is missing. */
 export const awaitsTicket = (m: Member): boolean => m.pod?.container.state === 'awaitsTicket' && !m.pod.deleting;
 
 /** Only the ticket is missing. Without its Service, no other member could connect to this one. */
@@ -73,7 +77,10 @@ export function leaderOf(o: Observed): Member | undefined {
 
 const mostMoves = 3;
 
-/** Some transfers never succeed. After three attempts the operator continues without one, and etcd elects a leader. */
+/**
+ * Whether to try a leadership transfer away from this member. Some transfers never succeed. After three attempts the operator continues without one, and
+ * etcd elects a leader.
+ */
 export function canHandOver({ earlier }: Observed, from: Member): boolean {
   // etcd refuses. A leader that ends hands over by itself.
   if (from.answer.asksForUser === true) return false;
@@ -89,7 +96,7 @@ export function whyNoLeader(o: Observed): string {
   return `the operator cannot reach the leader, ${name}`;
 }
 
-/** The last entry of the raft log. Zero where the leader does not answer. */
+/** The index of the leader's last raft log entry. Zero where the leader does not answer. */
 export function raftIndexOf(o: Observed): number {
   const leader = leaderOf(o);
   return (leader && answerOf(leader)?.raftIndex) ?? 0;
@@ -123,7 +130,7 @@ export function isOnCordonedNode(o: Observed, m: Member): boolean {
   return node?.cordoned === true;
 }
 
-/** The oldest first. A voter that does not answer counts with the version that it was last asked to run. */
+/** The etcd versions of the voters, the oldest first. One that does not answer counts with the version that it was last asked to run. */
 export const voterVersions = (o: Observed): readonly string[] =>
   presumedVoters(o)
     .flatMap((m) => answerOf(m)?.version ?? m.latch.version ?? [])

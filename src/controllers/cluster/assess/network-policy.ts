@@ -11,6 +11,7 @@ import { namespacesOfTenants } from './auth/tenants.ts';
 
 export const wantsPolicy = ({ cluster }: Observed): boolean => cluster.spec.networkPolicy?.enabled === true;
 
+/** Whether Kubernetes has refused the last write or deletion of the NetworkPolicy. */
 export const isPolicyRefused = ({ refused }: Observed): boolean =>
   refused?.plan === 'ApplyingNetworkPolicy' || refused?.plan === 'RemovingNetworkPolicy';
 
@@ -20,10 +21,13 @@ export function isBeforeFirstPod({ cluster, members }: Observed): boolean {
   return members.length === 0 && [clusterID, bootstrap, standby?.feeder].every((each) => each === undefined);
 }
 
-/** Tenants come from the notes and from etcd, and not from a list of EtcdUsers. So they keep their access while that list cannot be read. */
+/**
+ * The NetworkPolicy that the cluster should have. Tenants come from the notes and from etcd, and not from a list of EtcdUsers. So they keep their access
+ * while that list cannot be read.
+ */
 export const wantedPolicy = (o: Observed): NetworkPolicy => policyWith(o, namespacesOfTenants(o));
 
-/** `Tenants`: only in namespaces that a wildcard of a delegation matches. */
+/** How the live policy differs from the wanted one. `Tenants`: only in namespaces that a wildcard of a delegation matches. */
 export function policyDifference(o: Observed): 'None' | 'Tenants' | 'Other' {
   const live = o.networkPolicy?.live;
   if (live === undefined) return 'Other';
@@ -31,6 +35,7 @@ export function policyDifference(o: Observed): 'None' | 'Tenants' | 'Other' {
   return isSamePolicy(live, policyWith(o, lastNamespacesIn(live))) ? 'Tenants' : 'Other';
 }
 
+/** The desired policy, with those candidate namespaces that match a wildcard of a delegation. */
 function policyWith(o: Observed, candidates: readonly string[]): NetworkPolicy {
   const { spec } = o.cluster;
   const isDelegated = (namespace: string): boolean => delegatedPrefixes(o.cluster, namespace).length > 0;
@@ -45,11 +50,14 @@ function policyWith(o: Observed, candidates: readonly string[]): NetworkPolicy {
   });
 }
 
-/** A role in etcd or an edited note can name any text as its namespace. Kubernetes would then refuse each write of the policy. */
+/**
+ * Whether this is a valid name of a namespace. A role in etcd or an edited note can name any text as its namespace. Kubernetes would then refuse each
+ * write of the policy.
+ */
 const isNamespaceName = (name: string): boolean =>
   name.length <= 63 && new RegExp(`^${patterns.namespace}$`).test(name);
 
-/** The rules must be equal: an added rule, source or port opens more. */
+/** Whether the live policy matches the desired one. The rules must be equal: an added rule, source or port opens more. */
 function isSamePolicy(live: NetworkPolicy, { metadata = {}, spec }: NetworkPolicy): boolean {
   const { podSelector, policyTypes, ingress, egress } = { ...live.spec };
   const { name: _, namespace: __, ...wanted } = metadata;

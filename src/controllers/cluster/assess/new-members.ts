@@ -24,44 +24,49 @@ import { specProblems } from './wanted.ts';
 const counts = (o: Observed) => ({ voters: voterCount(o), healthy: healthyVoters(o).length });
 
 /**
- * A node that is back within this time starts its new members. The delay also limits how often new members are created and
- * deleted.
+ * How long a new member can be on a dead node before it is deleted. A node that is back within this time starts its new members. The delay also limits how
+ * often new members are created and deleted.
  */
 const strandedMs = 30_000;
 
-/** Without those that can never start, or whose storage is not what the spec asks for: the operator deletes them. */
+/** The members that etcd does not know yet. Without those that can never start, or whose storage is not what the spec asks for: the operator deletes them. */
 export const newMembers = (o: Observed): readonly Member[] =>
   o.members.filter(
     (m) => isNewMember(o, m) && !losesVolume(m) && !hasOtherStorage(o, m) && !seenFor(o, strandedTimer(m), strandedMs),
   );
 
-/** The member has no data yet, so another one with the right storage costs nothing. */
+/** Whether the medium or the PVC of a new member differs from the spec. The member has no data yet, so another one with the right storage costs nothing. */
 export const hasOtherStorage = (o: Observed, m: Member): boolean =>
   mediumOf(o, m) !== mediumOfNew(o) || hasOtherClaim(o, m);
 
+/** Whether the PVC was created for another size or class than the (valid) spec has now. */
 export function hasOtherClaim(o: Observed, { claim }: Member): boolean {
   if (claim?.storageHash === undefined || specProblems(o).length > 0) return false;
   return claim.storageHash !== storageHash(o.cluster.spec);
 }
 
-/** For longer than scheduling, binding a volume and pulling an image usually take. */
+/** The time for a new member to get ready to start: longer than scheduling, binding a volume and pulling an image usually take. */
 const readyMs = 300_000;
 
-/** A person must act: no node, volume or image comes by itself. After a correction there is a new Pod, and the time starts again. */
+/**
+ * Whether a new member is still not ready to start after `readyTimeoutMs`. A person must act: no node, volume or image comes by itself. After a correction
+ * there is a new Pod, and the time starts again.
+ */
 export const isOverdue = (o: Observed, m: Member): boolean =>
   !isReadyToStart(m) && o.now - (m.pod?.createdAt ?? o.now) >= readyMs;
 
-/** The scheduler sometimes needs a moment, for example for Pods that are still terminating. */
+/** Whether the Pod has been unschedulable for 30 s. The scheduler sometimes needs a moment, for example for Pods that are still terminating. */
 export const isWithoutNode = (o: Observed, { pod }: Member): boolean =>
   pod?.unschedulableSince !== undefined && o.now - pod.unschedulableSince >= 30_000;
 
 /** Its Pod gets no node, or the kubelet reports an error. Only a person or an autoscaler can change that. */
 export const isBlocked = (o: Observed, m: Member): boolean => isWithoutNode(o, m) || m.pod?.container.blocked === true;
 
+/** The PVC is being deleted, or has lost its volume. */
 const losesVolume = ({ claim }: Member): boolean =>
   claim?.deleting === true || claim?.phase === 'Lost' || claim?.volumeGone === true;
 
-/** They wait only for their tickets. */
+/** New members on working nodes that wait only for their tickets. */
 export const heldNewMembers = (o: Observed): readonly Member[] =>
   newMembers(o).filter((m) => isReadyToStart(m) && !isOnDeadNode(o, m));
 
@@ -80,4 +85,5 @@ export function mayAdd(o: Observed): boolean {
   return mayAddLearner(counts(o), isKnown ? 'quorum' : 'all');
 }
 
+/** Whether the number of healthy voters allows the promotion of a learner now. */
 export const mayVote = (o: Observed): boolean => mayPromote(counts(o));

@@ -27,11 +27,12 @@ type Seen = Pick<
   | 'login'
 >;
 
-/** For the spec, or for a restart that an EtcdOperation asks for. */
+/** Whether the member has to change: for the spec, or for a restart that is due. */
 export const isOutdated = (o: Seen, m: Member): boolean => outdatedIn(o)(m);
+/** Whether version, image or Pod of the member differ from the spec, at the next version of the upgrade path. */
 export const isBehind = (o: Seen, m: Member): boolean => behindIn(o)(m);
 
-/** Most rules ask this for every member. */
+/** Memoized, because most rules ask this for every member. */
 const outdatedIn = oncePerObject((o: Seen) => oncePerObject((m: Member) => isBehind(o, m) || mustRestart(o, m)));
 const behindIn = oncePerObject((o: Seen) => oncePerObject((m: Member) => differs(o, m, nextVersionOf(o, m))));
 
@@ -44,7 +45,7 @@ export function differs(o: Seen, m: Member, version: string | undefined): boolea
   return version !== m.latch.version || hasOtherPod(o, m, version) || hasOtherImage(o, m, version);
 }
 
-/** Data in memory is lost with its Pod. A member that is about to leave memory gets a new image only. */
+/** Whether the spec calls for a new Pod now. Data in memory is lost with its Pod. A member that is about to leave memory gets a new image only. */
 const hasOtherPod = (o: Seen, m: Member, version: string): boolean =>
   !isLeavingMemory(o, m) && !waitsForDowngrade(o, m) && hasOldPod(o, m, version);
 
@@ -57,7 +58,10 @@ const waitsForDowngrade = (o: Seen, m: Member): boolean => isInMemory(o, m) && i
 export const isPostponed = (o: Seen, m: Member): boolean =>
   waitsForDowngrade(o, m) && !isLeavingMemory(o, m) && (isToRestart(o, m) || hasOldPod(o, m, m.latch.version ?? ''));
 
-/** After a resize has begun, the Pod possibly differs from its hash. */
+/**
+ * Whether the Pod has another hash, an open resize, or a file system that waits for a new Pod. After a resize has begun, the Pod possibly differs from its
+ * hash.
+ */
 const hasOldPod = (o: Seen, m: Member, version: string): boolean =>
   hasOtherHash(o, m, version) || m.pod?.resources?.open !== undefined || (m.pod !== undefined && awaitsNewPod(m));
 
@@ -67,7 +71,7 @@ const hasOtherHash = (o: Seen, m: Member, version: string): boolean =>
 const podHashOf = (o: Seen, m: Member, spec: EtcdClusterSpec, version: string): string =>
   hashesOf(spec, o.settings, version, podTLS(o, nextTLS(o, m), m)).pod;
 
-/** Of a Pod with the current spec, and the version that the member has. */
+/** The hash of a Pod with the current spec, and the version that the member has. */
 export const nextPodHash = (o: Seen, m: Member): string => podHashOf(o, m, specForMember(o, m), m.latch.version ?? '');
 
 /** The Pod was made with these resources, and otherwise with the current spec. Nothing else asks for a restart. */
@@ -85,13 +89,17 @@ export const growsWithRestart = (o: Seen, m: Member): boolean =>
 const hasOtherImage = (o: Seen, m: Member, version: string): boolean =>
   m.pod !== undefined && hashesOf(specForMember(o, m), o.settings, version).image !== m.pod.imageHash;
 
-/** Kubernetes can change the image of a Pod. A member that restarts anyway gets its resources with a new Pod. */
+/**
+ * Whether the change needs a new Pod, and not only a new image. Kubernetes can change the image of a Pod. A member that restarts anyway gets its resources
+ * with a new Pod.
+ */
 export const needsNewPod = (o: Seen, m: Member, version: string): boolean =>
   hasOtherPod(o, m, version) || mustRestart(o, m) || (hasOtherImage(o, m, version) && isImageReplaced(o, m));
 
 /**
- * A webhook replaces images when a Pod is created, for example by those of a mirror. Most do not replace the image in a
- * changed Pod, so the node could not pull it. Data in memory that no replacement can take over keeps its Pod anyway.
+ * Whether the image has to change through a new Pod because of a webhook. A webhook replaces images when a Pod is created, for example by those of a
+ * mirror. Most do not replace the image in a changed Pod, so the node could not pull it. Data in memory that no replacement can take over keeps its Pod
+ * anyway.
  */
 const isImageReplaced = (o: Seen, m: Member): boolean =>
   (m.pod?.imageReplaced === true || m.imagePod?.imageReplaced === true) &&
@@ -108,6 +116,7 @@ export function isReplacedForQuota(o: Observed, m: Member): boolean {
   return canGrow(o, m) && podOf(specForMember(o, m)) !== podOf(spec);
 }
 
+/** Whether the Pods of two members have the same Pod hash and image hash. */
 export const hasSameSpec = (a: Member, b: Member): boolean =>
   a.pod !== undefined && a.pod.podHash === b.pod?.podHash && a.pod.imageHash === b.pod.imageHash;
 

@@ -23,6 +23,7 @@ import { isBehind, isOutdated, lacksOnlyResources } from './outdated.ts';
 import { lastSettingsOf } from './trial.ts';
 import { wantedSize } from './wanted.ts';
 
+/** The in-place resize of one member's Pod, and its state. */
 export interface Resize {
   /**
    * `Sent`: the kubelet is at work. `Applied`: only the notes are missing. `Impossible`: the member needs a new Pod.
@@ -39,14 +40,16 @@ export interface Resize {
   readonly why?: string;
 }
 
-/** Undefined: the member has the resources of the spec, or restarts for another change anyway. */
+/** The in-place resize of this member. Undefined: the member has the resources of the spec, or restarts for another change anyway. */
 export const resizeOf = (o: Observed, m: Member): Resize | undefined => resizesIn(o)(m);
 
 const resizesIn = oncePerObject((o: Observed) => oncePerObject((m: Member) => assess(o, m)));
 
+/** Whether the pending change of the member can be made by an in-place resize. */
 export const isResizable = (o: Observed, m: Member): boolean =>
   ![undefined, 'Impossible'].includes(resizeOf(o, m)?.state);
 
+/** Why the first of these members that cannot be resized in place needs a new Pod. */
 export const whyNotResized = (o: Observed, members: readonly Member[]): string | undefined =>
   members.map((m) => resizeOf(o, m)?.why).find((why) => why !== undefined);
 
@@ -64,7 +67,7 @@ function assess(o: Observed, m: Member): Resize | undefined {
 
 type Change = Pick<Resize, 'fields' | 'amounts' | 'lowersMemory'>;
 
-/** Pods of older operators have no note. Their hash shows which resources they were made with. */
+/** What the spec has changed since the Pod got its resources. Pods of older operators have no note. Their hash shows which resources they were made with. */
 function changeOf(o: Observed, m: Member, { given, asked, actual, open }: ResourceFacts): Change | undefined {
   const before = [given, lastSettingsOf(o).resources, asked].find(
     (each) => each !== undefined && lacksOnlyResources(o, m, each),
@@ -76,7 +79,7 @@ function changeOf(o: Observed, m: Member, { given, asked, actual, open }: Resour
   return { fields, amounts, lowersMemory: lowersMemoryLimit(amountsOf(actual ?? asked), amounts) };
 }
 
-/** Amounts of others stay, unless they do not fit the changed ones. */
+/** Applies the changed fields to the amounts of the Pod. Amounts of others stay, unless they do not fit the changed ones. */
 function merged(asked: Amounts, wanted: Amounts, fields: readonly string[]): Amounts {
   const kept = Object.fromEntries(Object.entries(asked).filter(([field]) => !fields.includes(field)));
   const gentle = { ...wanted, ...kept };
@@ -95,20 +98,22 @@ function stateOf(o: Observed, facts: ResourceFacts, { amounts }: Change): Resize
 const isOfThisSpec = (o: Observed, refusal: ResizeRefusal | undefined): refusal is ResizeRefusal =>
   refusal !== undefined && refusal.generation === o.cluster.metadata?.generation;
 
-/** The words of a ResourceQuota and of a LimitRange. They refuse a new Pod too, so a restart would only take the member away. */
+/** Whether the refusal comes from a ResourceQuota or a LimitRange. They refuse a new Pod too, so a restart would only take the member away. */
 const refusesNewPods = ({ message }: ResizeRefusal): boolean =>
   /exceeded quota|(usage|ratio) per (Container|Pod) is/.test(message);
 
-/** The operator does not see when a quota changes, so it asks again. */
+/** Whether a ResourceQuota or a LimitRange has refused this resize recently. The operator does not see when a quota changes, so it asks again. */
 const isTooMuchNow = (o: Observed, refusal: ResizeRefusal | undefined): boolean =>
   isOfThisSpec(o, refusal) && refusesNewPods(refusal) && Math.abs(o.now - refusal.at) < askAgainMs;
 
 const askAgainMs = 60_000;
 
+/** Whether the kubelet has applied the CPU and memory in the spec of the Pod. */
 const hasWhatItAsks = ({ asked, actual = asked, unfinished }: ResourceFacts): boolean =>
   unfinished === undefined &&
   !differingFields(amountsOf(asked), amountsOf(actual)).some((field) => resizableFields.includes(field));
 
+/** Why the resize cannot be done in place. Undefined if it can. */
 function whyImpossible(o: Observed, m: Member, facts: ResourceFacts, resize: Resize): string | undefined {
   if (m.pod?.container.state !== 'running') return `the container of ${m.name} does not run`;
   if (facts.actual === undefined) return 'Kubernetes resizes running Pods only from 1.33 on';
@@ -116,6 +121,7 @@ function whyImpossible(o: Observed, m: Member, facts: ResourceFacts, resize: Res
   return whyNotByKubernetes(o, facts, resize) ?? whyNotInMemory(o, m, facts, resize) ?? whyTooRisky(o, m, resize);
 }
 
+/** Why Kubernetes does not resize this Pod without a restart. */
 function whyNotByKubernetes(o: Observed, facts: ResourceFacts, { amounts }: Resize): string | undefined {
   const { refusal, restartsOnResize } = facts;
   const asked = amountsOf(facts.asked);
@@ -132,8 +138,8 @@ function whyNotByKubernetes(o: Observed, facts: ResourceFacts, { amounts }: Resi
 }
 
 /**
- * With data in memory, GOMEMLIMIT is a number in the Pod: after each kill, etcd would start with the higher limit again.
- * And the kubelet makes the volume no larger than the first limit.
+ * Why data in memory prevents this resize. With data in memory, GOMEMLIMIT is a number in the Pod: after each kill, etcd would start with the higher limit
+ * again. And the kubelet makes the volume no larger than the first limit.
  */
 function whyNotInMemory(o: Observed, m: Member, { asked }: ResourceFacts, resize: Resize): string | undefined {
   if (!isInMemory(o, m) || !resize.fields.includes(memoryLimit)) return undefined;
@@ -142,8 +148,8 @@ function whyNotInMemory(o: Observed, m: Member, { asked }: ResourceFacts, resize
 }
 
 /**
- * Until it restarts, Go lets the heap double as if the old limit held. Writes load all members alike, so the kernel would kill
- * them together. A restarted member collects its garbage in time.
+ * Why a lower memory limit in place risks an OOM kill. Until it restarts, Go lets the heap double as if the old limit held. Writes load all members alike,
+ * so the kernel would kill them together. A restarted member collects its garbage in time.
  */
 function whyTooRisky(o: Observed, m: Member, { lowersMemory, amounts }: Resize): string | undefined {
   if (!lowersMemory) return undefined;
@@ -158,10 +164,11 @@ function whyTooRisky(o: Observed, m: Member, { lowersMemory, amounts }: Resize):
 const wasKilledAfterResize = ({ pod }: Member): boolean =>
   pod?.resources?.resized !== undefined && pod.container.end?.code === 137 && !hasOldGoLimit(pod);
 
-/** Go reads GOMEMLIMIT once, when etcd starts. */
+/** Whether the container has run since before its memory limit changed. Go reads GOMEMLIMIT once, when etcd starts. */
 export const hasOldGoLimit = (pod: Member['pod']): boolean =>
   pod?.resources?.resized !== undefined && pod.resources.resized.container === pod.containerID;
 
+/** Why a resize that was sent is given up: it is infeasible, or has timed out. */
 function whyGivenUp({ now }: Observed, { open, unfinished }: ResourceFacts): string | undefined {
   const waitedMs = now - (open?.sentAt ?? now);
   if (unfinished?.reason === 'Infeasible' && waitedMs >= staleMs)

@@ -18,17 +18,25 @@ import { closedNow, type Seen as SeenOfWindows } from './wanted.ts';
 
 type Seen = SeenOfWindows & Pick<Observed, 'members' | 'membership' | 'auth' | 'authNotes'>;
 
+/** Whether the member has to restart without a change of the spec: on request, or to defragment. */
 export const isToRestart = (o: Seen, m: Member): boolean =>
   isAskedToRestart(o, m) || (isToDefragment(o, m) && defragmentsByRestart(o, m));
 
+/** Whether the Pod of a voter is older than the latest request for a restart. */
 export const isAskedToRestart = (o: Seen, m: Member): boolean =>
   isVoter(m) && m.pod?.createdAt !== undefined && !isMadeSince(m.pod.createdAt, askedAt(o));
 
-/** Watches that were open before authentication was turned on have no user, and see all keys until their member restarts. */
+/**
+ * The time of the latest Restart operation, or of the switch to authentication. Watches that were open before authentication was turned on have no user,
+ * and see all keys until their member restarts.
+ */
 const askedAt = (o: Seen): number =>
   Math.max(o.restart?.at ?? 0, (isAuthOn(o) ? o.authNotes?.switchedAt : undefined) ?? 0);
 
-/** Only while changes are allowed. A full database does not wait for that: see rules/safety/space.ts. */
+/**
+ * Whether the policy calls for a defragmentation of this voter. Only while changes are allowed. A full database does not wait for that: see
+ * rules/safety/space.ts.
+ */
 export const isToDefragment = (o: Seen, m: Member): boolean =>
   isVoter(m) &&
   isWorthDefragmenting(o, m) &&
@@ -38,15 +46,15 @@ export const isToDefragment = (o: Seen, m: Member): boolean =>
   closedNow(o) === undefined;
 
 /**
- * Clients move to other members within a moment, and the member defragments before it serves again. While it runs, they
- * would wait for the whole time. Not possible where no other member can take over, and with 3.4.
+ * Whether the member is defragmented by a restart, and not online. Clients move to other members within a moment, and the member defragments before it
+ * serves again. While it runs, they would wait for the whole time. Not possible where no other member can take over, and with 3.4.
  */
 export const defragmentsByRestart = (o: Seen, m: Member): boolean =>
   failuresTolerated(voterCount(o), voterCount(o)) > 0 &&
   !isInMemory(o, m) &&
   defragmentsAtStart(versionVariables(o.cluster.spec, m.latch.version ?? ''));
 
-/** As a sentence. */
+/** The reason for the restart of these members, as a sentence. */
 export const whyRestart = (o: Seen, members: readonly Member[]): string =>
   members.some((m) => isAskedToRestart(o, m))
     ? `${whoAsks(o)} for a restart of ${namesOf(members)}.`

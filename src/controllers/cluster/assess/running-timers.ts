@@ -21,7 +21,7 @@ import {
 import { volumeTimers } from './volumes.ts';
 import { isPaused } from './wanted.ts';
 
-/** Without quorum or while paused only those of volumes: then a member can be down because all members are. */
+/** The timers whose state this observation sees. Without quorum or while paused only those of volumes: then a member can be down because all members are. */
 export function runningTimers(o: Observed): readonly Timer[] {
   if (!o.membership.known || isPaused(o)) return o.members.flatMap(volumeTimers);
   return [
@@ -46,7 +46,7 @@ export function runningTimers(o: Observed): readonly Timer[] {
 /** By cluster (`namespace/name`): for how many seconds each timer has lasted. */
 type Lasting = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
-/** `looks`: the last observation of each cluster. Undefined if there is nothing to continue. */
+/** The handover note for the next operator process. `observations`: the last one of each cluster. Undefined if there is nothing to continue. */
 export function noteOf(observations: ReadonlyMap<string, EarlierObservation>, now: number): string | undefined {
   const timed = [...observations].filter(([, earlier]) => now - earlier.now <= freshMs && isReplacedSoon(earlier));
   if (timed.length === 0) return undefined;
@@ -62,7 +62,10 @@ export function observationsIn(note: string | undefined, now: number): ReadonlyM
   );
 }
 
-/** Longer than the time between two observations. After an older observation, a member has possibly worked. */
+/**
+ * Only observations up to this age are handed over. Longer than the time between two observations. After an older observation, a member has possibly
+ * worked.
+ */
 const freshMs = 15_000;
 
 /** Kubernetes accepts 256 KiB. */
@@ -77,6 +80,6 @@ const lasting = ({ now, since }: EarlierObservation): Lasting[string] =>
 const since = (timers: Lasting[string], now: number): Timers =>
   Object.fromEntries(Object.entries(timers).map(([timer, seconds]) => [timer, now - seconds * 1000]));
 
-/** Another version of the operator has possibly written something else. */
+/** Validates a parsed note. Another version of the operator has possibly written something else. */
 const isLasting = (value: object): value is Lasting =>
   Object.values(value).every((timers) => Object.values(Object(timers)).every((seconds) => typeof seconds === 'number'));

@@ -11,14 +11,14 @@ import { answerOf, isHealthy, isVoter, type Reachable } from './members.ts';
 
 export const isDefragmenting = ({ answer }: Member): boolean => !answer.reachable && answer.defragmenting === true;
 
-/** Bytes of the file and of what is in use, as parts of the quota. Undefined where the member does not answer. */
+/** The size of the database file and of what is in use, as fractions of the quota. Undefined where the member does not answer. */
 function sharesOf(m: Member): { readonly file: number; readonly used: number } | undefined {
   const { quota, dbSize, dbSizeInUse }: Partial<Reachable> = answerOf(m) ?? {};
   if (quota === undefined || dbSize === undefined || dbSizeInUse === undefined) return undefined;
   return { file: dbSize / quota, used: dbSizeInUse / quota };
 }
 
-/** Below this part of the quota, writes go on for a while. */
+/** Below this fraction of the quota, writes go on for a while. */
 const roomy = 0.9;
 
 export const hasRoom = (m: Member): boolean => (sharesOf(m)?.file ?? 1) < roomy;
@@ -29,10 +29,7 @@ export const isCrowded = (o: Seen, m: Member): boolean =>
 
 type Seen = Pick<Observed, 'members'>;
 
-/**
- * Bytes. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction has freed
- * only after a later write.
- */
+/** The bytes in use. All voters have the same data, so the smallest number is right: etcd counts pages that a compaction has freed only after a later write. */
 function dataSize({ members }: Seen): number {
   const sizes = members.filter((m) => isVoter(m) && isHealthy(m)).map((m) => answerOf(m)?.dbSizeInUse ?? 0);
   return sizes.length === 0 ? 0 : Math.min(...sizes);
@@ -48,7 +45,7 @@ function reclaimable(m: Member): number | undefined {
   return answer && answer.dbSize - answer.dbSizeInUse;
 }
 
-/** The file is nearly full, or more than half of it is empty. And the member has rested since the last time. */
+/** The file is nearly full, or more than half of it is empty. And enough time has passed since its last start or defragmentation. */
 export function isWorthDefragmenting(o: Pick<Observed, 'cluster' | 'now'>, m: Member): boolean {
   const { file, used } = sharesOf(m) ?? { file: 0, used: 0 };
   const restMs = isNearlyFull(m) ? hourMs : 7 * 24 * hourMs;
@@ -61,7 +58,7 @@ export function isWorthDefragmenting(o: Pick<Observed, 'cluster' | 'now'>, m: Me
 
 const hourMs = 3_600_000;
 
-/** Each start is a chance to defragment. If it did not help, another start does not help either. */
+/** When the member last started or was defragmented. Each start is a chance to defragment. If it did not help, another start does not help either. */
 const lastChance = ({ pod, latch }: Member): number =>
   Math.max(pod?.createdAt ?? 0, latch.defragmented === undefined ? 0 : milliseconds(latch.defragmented));
 
@@ -73,8 +70,8 @@ export interface NeededSpace {
 }
 
 /**
- * Undefined while the data fits what the spec asks for. While it does not, the size never falls: the data changes all the
- * time, and the status would follow it.
+ * The storage size and quota that the data needs. Undefined while the data fits what the spec asks for. While it does not, the size never falls: the data
+ * changes all the time, and the status would follow it.
  */
 export function neededSpace(o: Observed): NeededSpace | undefined {
   const { spec, status } = o.cluster;
@@ -88,7 +85,7 @@ export function neededSpace(o: Observed): NeededSpace | undefined {
   return { storageSize, ...(isGiven ? { backendQuota: exactBytes(quota) } : {}) };
 }
 
-/** What the user does about it. */
+/** The sentence that tells the user how to get more space. */
 export function howToGrow({ cluster: { spec } }: Observed, { storageSize, backendQuota }: NeededSpace): string {
   const isSmall = (wholeQuantity(spec.storage.size) ?? 0) < (wholeQuantity(storageSize) ?? 0);
   const fields = [
@@ -100,6 +97,7 @@ export function howToGrow({ cluster: { spec } }: Observed, { storageSize, backen
 
 // Sizes in the status change rarely: a status that follows every write would flood all clients that watch it.
 
+/** The minimum time between updates of the sizes in the status. */
 export const numbersEveryMs = 60_000;
 
 /** Keeps the number in the status until it is wrong by 5 %, and a minute has passed. After a defragmentation, the new size counts at once. */

@@ -10,7 +10,7 @@ import { whyDataGone } from './data.ts';
 import { hasStarted, isFormer } from './identity.ts';
 import { answerOf, isOnDeadNode, presumedVoters } from './members.ts';
 
-/** By facts only. However long a member is down, this changes nothing. */
+/** Sorts the members into survivors, unavailable (`away`) and lost. By facts only: however long a member is down, this changes nothing. */
 export function dataLeft(o: Observed): DataLeft {
   const left = { ...ofMembers(o), ...(isLeaderless(o) ? { leaderless: true } : {}) };
   return left.survivors.length + left.away.length > 0 ? left : withoutUndefined({ ...left, oldPVC: oldPVC(o) });
@@ -23,10 +23,13 @@ export function hasNewWrites({ cluster, members }: Observed): boolean {
   );
 }
 
-/** An election takes about a second, and a slow one some seconds. */
+/** After so long without a leader, the cluster counts as leaderless. An election takes about a second, and a slow one some seconds. */
 const electionMs = 60_000;
 
-/** The members run, but cannot connect to each other. Or etcd waits for voters that the operator does not know. */
+/**
+ * Whether a majority has waited too long for a leader. The members run, but cannot connect to each other. Or etcd waits for voters that the operator does
+ * not know.
+ */
 export function isLeaderless(o: Observed): boolean {
   const { plan, quorumLoss } = o.cluster.status ?? {};
   const voters = presumedVoters(o);
@@ -35,10 +38,11 @@ export function isLeaderless(o: Observed): boolean {
   return isLong || quorumLoss?.leaderless === true;
 }
 
+/** Whether the member runs and knows no leader. */
 export const awaitsLeader = ({ answer }: Member): boolean =>
   answer.reachable ? answer.leader === undefined : answer.leaderless === true;
 
-/** The last recovery has copied its data. The PVC stays until a person deletes it. */
+/** The PVC whose data the last recovery has copied. It stays until a person deletes it. */
 function oldPVC({ cluster, retained }: Observed): string | undefined {
   const survivor = cluster.status?.recoveries?.at(-1)?.survivor;
   return retained.find(({ kind, name, deleting }) => kind === 'Claim' && name === survivor && !deleting)?.name;
@@ -64,7 +68,10 @@ function stateOf(o: Observed, m: Member): keyof DataLeft {
   return isReadable(o, m) ? 'survivors' : 'away';
 }
 
-/** No kubelet confirms that its process has ended. Behind a broken network, such members can still serve clients. */
+/**
+ * Whether an unreachable member on a node that is not ready could still run. No kubelet confirms that its process has ended. Behind a broken network, such
+ * members can still serve clients.
+ */
 export function possiblyRuns({ nodes }: Observed, { pod, answer }: Member): boolean {
   const node = nodes[pod?.node ?? ''];
   return node !== undefined && !answer.reachable && !node.ready && !node.gone && node.outOfService !== true;

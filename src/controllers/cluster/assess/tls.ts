@@ -22,7 +22,7 @@ export function targetTLS(o: Pick<Seen, 'cluster' | 'members' | 'auth'>): Member
 export const hasCertificates = ({ certificates }: Pick<Seen, 'certificates'>, { peer, client }: MemberTLS): boolean =>
   (peer === 'Off' || exists(certificates, 'peer')) && (client === 'Off' || exists(certificates, 'client'));
 
-/** Of all members, as they are and as the spec asks for. */
+/** Whether the certificates exist for all members, as they are and as the spec asks for. */
 export const haveAllCertificates = (o: Seen): boolean =>
   hasCertificates(o, targetTLS(o)) && o.members.every((m) => hasCertificates(o, currentTLS(m)));
 
@@ -56,6 +56,7 @@ const isUnknown = ({ latch }: Member): boolean => latch.claimUID === undefined &
 
 const isVoter = (m: Member): boolean => m.listed?.isLearner === false;
 
+/** The TLS modes nearest to the target that are compatible with these other members. */
 function nextTo(o: Seen, others: readonly Member[], m?: Member): MemberTLS {
   const all = others.map(currentTLS);
   const wanted = targetTLS(o);
@@ -76,16 +77,16 @@ function stepTo<M>(modes: readonly M[], wanted: M, others: readonly M[]): M {
   return modes[Math.min(highest, Math.max(lowest, modes.indexOf(wanted)))] ?? wanted;
 }
 
-/** The other members look for the member where it listens. */
+/** Whether the scheme of the member's peer URL in the membership list is the one that it listens with. */
 export const isAtItsURL = (m: Member): boolean => isListedFor(m, currentTLS(m));
 
-/** Also after the Pod is lost: the next Pod listens as the PVC says. */
+/** The same, also after the Pod is lost: the next Pod listens as the PVC says. */
 const staysAtItsURL = (m: Member): boolean => isAtItsURL(m) && isListedFor(m, notedTLS(m.latch));
 
 const isListedFor = ({ listed }: Member, tls: MemberTLS): boolean =>
   listed === undefined || listed.peerURLs.every((url) => url.startsWith(peerScheme(tls)));
 
-/** With the CAs that the next Pod trusts. While they are unknown, those of the Pod. Undefined without TLS. */
+/** The TLS modes with the hash of the CAs that the next Pod trusts. While these are unknown, those of the current Pod. Undefined without TLS. */
 export function podTLS(o: Pick<Seen, 'certificates'>, tls: MemberTLS, m?: Member): PodTLS | undefined {
   if (!usesTLS(tls)) return undefined;
   const { certificates } = o;

@@ -1,4 +1,4 @@
-// The trial of a changed spec. One member gets the spec first. Until a member runs with it, new Pods of the others follow the
+// The trial (canary) of a changed spec. One member gets the spec first. Until a member runs with it, new Pods of the others follow the
 // last spec with which all members ran, also after the first member was replaced. An edit of the spec ends the trial. Pure.
 import type { EtcdClusterSpec, EtcdClusterStatus } from '../../../crd/schema/etcdcluster.ts';
 import { hash } from '../../../values/hash.ts';
@@ -16,10 +16,11 @@ import { isBehind, isOutdated } from './outdated.ts';
 import { specProblems } from './wanted.ts';
 
 type Trial = NonNullable<EtcdClusterStatus['trial']>;
+/** The fields of the spec that Pods are made from. */
 const partsOfPod = ['version', 'image', 'resources', 'etcd', 'integrity', 'pod', 'tls'] as const;
 type LastSpec = Pick<EtcdClusterSpec, (typeof partsOfPod)[number]>;
 
-/** Undefined: no member tries the spec, or the spec is known to work. */
+/** The trial in progress. Undefined: no member tries the spec, or the spec is known to work. */
 export const trialOf: (o: Observed) => Trial | undefined = oncePerObject((o) => {
   const { clusterID, trial } = o.cluster.status ?? {};
   // Other data replaces that of the whole cluster, so the spec is not why the member left.
@@ -28,13 +29,14 @@ export const trialOf: (o: Observed) => Trial | undefined = oncePerObject((o) => 
   return o.members.some((m) => m.name === trial.member && (isBack(m) || hasOtherCause(o, m))) ? undefined : trial;
 });
 
-/** Also if the restart was refused, or if a part of the change comes later. */
+/** Whether the member is healthy, and not about to restart. Also if the restart was refused, or if a part of the change comes later. */
 const isBack = (m: Member): boolean => isHealthy(m) && m.pod?.deleting === false && m.pod.changing !== true;
 
 /** The member lost its node or its volume, or the cluster became smaller. That says nothing about the spec. */
 const hasOtherCause = (o: Observed, m: Member): boolean =>
   isOnDeadNode(o, m) || whyLost(o, m) !== undefined || m.latch.removed === 'Scaled';
 
+/** A healthy voter runs with the current spec. */
 const isProven = (o: Observed): boolean => o.members.some((m) => isVoter(m) && isHealthy(m) && !isOutdated(o, m));
 
 /** The trial after this member gets the spec. A member that did not work before proves nothing. */
@@ -45,10 +47,11 @@ export function nextTrial(o: Observed, restarting: string | undefined): Trial | 
   return trialOf(o) ?? (trying && { member: trying.name, specHash: specHashOf(o) });
 }
 
-/** Its Pod was lost before the rollout came, for example outside maintenance windows. So it got the new spec first. */
+/** A voter that got the new spec first and does not start. Its Pod was lost before the rollout came, for example outside maintenance windows. */
 const failing = (o: Observed): Member | undefined =>
   isProven(o) ? undefined : o.members.find((m) => isVoter(m) && isBlamedOnSpec(o, m) && specFailsToStart(o, m));
 
+/** The hash of all in the spec that Pods are made from. It identifies the spec of a trial. */
 export function specHashOf(o: Observed): string {
   const { spec } = o.cluster;
   const version = spec.version ?? latchedVersion(o) ?? o.settings.defaultVersion;
@@ -67,7 +70,7 @@ const withLastSpec = oncePerObject((o: Observed): Observed => {
   return { ...o, cluster: { ...o.cluster, spec: { ...spec, ...lastSettingsOf(o) } } };
 });
 
-/** What a person edits if members fail with the new spec, for example "`spec.resources`". */
+/** The changed fields that a person edits if members fail with the new spec, for example "`spec.resources`". */
 export function changedFields(o: Observed): string {
   const [now, last] = [podPartOf(o.cluster.spec), lastSettingsOf(o)];
   const differs = (field: keyof LastSpec): boolean => hash(now[field] ?? {}) !== hash(last[field] ?? {});
@@ -75,16 +78,16 @@ export function changedFields(o: Observed): string {
   return changed.length === 0 || Object.keys(last).length === 0 ? 'the spec' : listedShortly(changed);
 }
 
-/** Empty until all members have run with a spec. */
+/** Parses `status.lastSettings`. Empty until all members have run with a spec. */
 export function lastSettingsOf({ cluster }: Observed): Partial<LastSpec> {
   const last: unknown = JSON.parse(cluster.status?.lastSettings ?? '{}');
   return isLastSpec(last) ? last : {};
 }
 
-/** Only the operator writes the status, so the fields are those of `lastSpecOf`. */
+/** Only the operator writes the status, so the fields are those of `serializeLastGoodSpec`. */
 const isLastSpec = (value: unknown): value is Partial<LastSpec> => typeof value === 'object' && value !== null;
 
-/** What Pods are made of, from the last spec with which all members ran. One line, so that `kubectl describe` stays short. */
+/** The next `status.lastSettings`. What Pods are made of, from the last spec with which all members ran. One line, so that `kubectl describe` stays short. */
 export function lastSpecOf(o: Observed): string | undefined {
   const voters = o.members.filter(isVoter);
   const isRunning = voters.length > 0 && voters.every((m) => isHealthy(m) && !isBehind(o, m));

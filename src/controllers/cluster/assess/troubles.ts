@@ -1,4 +1,4 @@
-// What keeps a member from running or answering, in the words that `status.members` and plans show. Pure.
+// What keeps a member from running or answering, as the messages that `status.members` and plans show. Pure.
 import { listed, listedShortly } from '../../../values/sentence.ts';
 import type { Unreachable } from '../observed/answer.ts';
 import type { ContainerFacts } from '../observed/container.ts';
@@ -9,7 +9,7 @@ import { hasStarted } from './identity.ts';
 import { isDefragmenting } from './space.ts';
 import { isHealthy, isVoter, namesOf, type Reachable } from './members.ts';
 
-/** The words of the scheduler, the kubelet and etcd stay as they are: people search for them. */
+/** Why the member does not run or serve. Messages of the scheduler, the kubelet and etcd stay as they are: people search for them. */
 export function troubleOf(m: Member): string {
   if (m.pod === undefined) return whyNoPod(m);
   if (m.pod.deleting) return `its Pod is being deleted${m.pod.node === undefined ? '' : ` on ${m.pod.node}`}`;
@@ -26,7 +26,7 @@ function whyNoAnswer(answer: Unreachable, container: ContainerFacts): string {
   return answer.announcing === true ? 'it serves no clients until etcd has confirmed its address' : answer.why;
 }
 
-/** While the kubelet starts etcd again and again, the last end says more. */
+/** The message for a refused connection. While the kubelet restarts etcd again and again, its last exit says more. */
 const whyRefused = ({ end, message }: ContainerFacts): string =>
   (end?.code ?? 0) === 0 ? 'etcd does not accept connections yet' : message;
 
@@ -59,10 +59,10 @@ function whyNotRunning(m: Member, message: string): string {
     : `its PVC gets no volume of the StorageClass ${m.claim?.storageClassName ?? ''}`;
 }
 
-/** The scheduler says only that the PVC is not bound. */
+/** Whether the PVC has no StorageClass. The scheduler says only that the PVC is not bound. */
 const hasNoClass = ({ claim }: Member): boolean => claim !== undefined && (claim.storageClassName ?? '') === '';
 
-/** In one sentence without a full stop. */
+/** The problem of the member with those of its PVC, disk and node, in one sentence without a full stop. */
 export function fullTroubleOf(o: Observed, m: Member): string {
   const notes = [claimTrouble(m), diskTrouble(m), nodeTrouble(o, m)].filter((note) => note !== undefined);
   return notes.length === 0 ? causeOf(m) : `${causeOf(m)} (${notes.join('; ')})`;
@@ -73,14 +73,14 @@ export const fullTroublesOf = (o: Observed, members: readonly Member[]): string 
 
 export const isDiskFull = (m: Member): boolean => diskTrouble(m) !== undefined;
 
-/** For plans: one member with its trouble. Of several only the names, because `status.members` has the troubles. */
+/** For plans: `a is not healthy: …` with its problem. Of several members only the names, because `status.members` has the problems. */
 export function whoIsNot(state: 'healthy' | 'ready', o: Observed, members: readonly Member[]): string {
   const [first, ...others] = members;
   if (first === undefined || others.length > 0) return `${namesOf(members)} are not ${state}`;
   return `${first.name} is not ${state}: ${fullTroubleOf(o, first)}`;
 }
 
-/** While the kubelet restarts a member whose data differs, the last end says more than "no answer". */
+/** While the kubelet restarts a member whose data differs, its last exit says more than "no answer". */
 const causeOf = (m: Member): string => (isInconsistent(m) ? (m.pod?.container.message ?? '') : troubleOf(m));
 
 function claimTrouble(m: Member): string | undefined {
@@ -95,7 +95,7 @@ function claimTrouble(m: Member): string | undefined {
 const diskTrouble = ({ pod }: Member): string | undefined =>
   pod?.container.end?.cause === 'DiskFull' ? 'its volume is full: raise storage.size' : undefined;
 
-/** Undefined also where the operator is not allowed to read Nodes. */
+/** Says that the node of the member is deleted or not ready. Undefined also where the operator is not allowed to read Nodes. */
 export function nodeTrouble(o: Observed, { pod }: Member): string | undefined {
   const node = pod?.node === undefined ? undefined : o.nodes[pod.node];
   if (pod?.node === undefined || node === undefined || (node.ready && !node.gone)) return undefined;
@@ -108,6 +108,7 @@ export function deletedPodsOf(o: Observed, members: readonly Member[]): string {
   return `the deleted ${members.length === 1 ? 'Pod' : 'Pods'} of ${listedShortly(where)}`;
 }
 
+/** ` (on node b)`, or the problem of that node in parentheses. Empty without a node. */
 export function placeOf(o: Observed, m: Member): string {
   if (m.pod?.node === undefined) return '';
   return ` (${nodeTrouble(o, m) ?? `on node ${m.pod.node}`})`;

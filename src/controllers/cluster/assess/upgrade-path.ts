@@ -16,7 +16,7 @@ export interface UpgradePath {
   readonly path: readonly string[];
 }
 
-/** Undefined: every voter has the wanted version, or no path leads there. */
+/** The versions that are left on the way to the spec. Undefined: every voter has the wanted version, or no path leads there. */
 export const upgradePath = oncePerObject(({ cluster: { spec }, members }: Seen): UpgradePath | undefined => {
   const voters = members.filter(isVoter);
   const versions = [...new Set(voters.flatMap(versionsOf))].sort(olderFirst);
@@ -54,7 +54,7 @@ export function isDowngrading(o: Seen): boolean {
 export const nextVersionOf = (o: Seen, m: Member): string | undefined =>
   (isVoter(m) ? pathNow(o)?.path[0] : undefined) ?? m.latch.version;
 
-/** The oldest version is first on the path when other members go back to it. */
+/** The path as a sentence. The oldest version is first on the path when other members go back to it. */
 export const pathInWords = ({ from, path }: UpgradePath): string =>
   path[0] === from
     ? `etcd goes back to ${path.join(', then ')}`
@@ -68,6 +68,7 @@ export const downgradeTo = (o: Observed): string | undefined =>
 
 export const clusterVersionOf = (m: Member): string | undefined => answerOf(m)?.clusterVersion;
 
+/** Whether the member has written a raft snapshot since the operator first saw it with this cluster version. */
 export function hasSnapshot(o: Observed, m: Member): boolean {
   const before = o.earlier?.raftSnapshots?.[snapshotKey(m)];
   const now = answerOf(m)?.raftSnapshots;
@@ -76,7 +77,7 @@ export function hasSnapshot(o: Observed, m: Member): boolean {
 
 const snapshotKey = (m: Member): string => `${m.listed?.id ?? ''} ${clusterVersionOf(m) ?? ''}`;
 
-/** What the next observation compares with. The count starts at 0 when the process restarts, so the lowest count is kept. */
+/** The counts of raft snapshots that the next observation compares with. A count starts at 0 when the process restarts, so the lowest one is kept. */
 export function snapshotsSeen(o: Observed): Readonly<Record<string, number>> {
   const counts = voters(o).flatMap((m): [string, number][] => {
     const now = answerOf(m)?.raftSnapshots;

@@ -30,7 +30,7 @@ export function specForMember(o: SeenOfLogin, m: Member | undefined): EtcdCluste
 /** With neither Pod nor PVC, the member is a new one. */
 const exists = (m: Member | undefined): m is Member => m?.pod !== undefined || m?.claim !== undefined;
 
-/** By its certificate, etcd knows the operator as the user root. */
+/** The spec with `requireCertificate` on. By its certificate, etcd knows the operator as the user root. */
 const withCertificates = oncePerObject((spec: EtcdClusterSpec): EtcdClusterSpec =>
   spec.tls?.client.requireCertificate === false
     ? { ...spec, tls: { ...spec.tls, client: { ...spec.tls.client, requireCertificate: true } } }
@@ -41,6 +41,7 @@ const withMedium = oncePerKey((spec: EtcdClusterSpec, medium: Medium): EtcdClust
   medium === spec.storage.medium ? spec : { ...spec, storage: { ...spec.storage, medium } },
 );
 
+/** The spec with this smaller volume, and a quota that fits it. */
 const withVolumeSize = oncePerKey((spec: EtcdClusterSpec, size: number): EtcdClusterSpec => {
   const { storage, etcd } = spec;
   const fits = (wholeQuantity(etcd.backendQuota ?? '') ?? 0) < size;
@@ -54,7 +55,7 @@ const nextSize = ({ capacity, requested = 0, growth }: ClaimFacts): number | und
 
 const specBytes = ({ storage }: EtcdClusterSpec): number => wholeQuantity(storage.size) ?? 0;
 
-/** False for a PVC that is not bound yet: its volume gets the requested size, or more. */
+/** Whether the volume is smaller than the spec asks for. False for a PVC that is not bound yet: its volume gets the requested size, or more. */
 export const isTooSmall = (spec: EtcdClusterSpec, { phase, capacity }: ClaimFacts): boolean =>
   phase === 'Bound' && capacity !== undefined && capacity < specBytes(spec);
 
@@ -66,7 +67,10 @@ export const isSizeRequested = (spec: EtcdClusterSpec, { requested = 0 }: ClaimF
 export const awaitsNewPod = ({ claim, pod }: Member): boolean =>
   claim?.growth?.fileSystemSince !== undefined && (pod?.createdAt ?? 0) <= claim.growth.fileSystemSince;
 
-/** If the driver can grow the file system of a Pod that runs, the kubelet does so within two minutes. */
+/**
+ * How long to wait for the file system to grow without a new Pod. If the driver can grow the file system of a Pod that runs, the kubelet does so within
+ * two minutes.
+ */
 const fileSystemMs = 180_000;
 
 /** Perhaps the file system grows without a new Pod: no volume of this StorageClass has waited in vain. */
@@ -84,7 +88,7 @@ export function canGrow(o: Observed, m: Member): boolean {
   return o.classes?.[claim.storageClassName ?? '']?.expandable === true && whyCannotGrow(o, m) === undefined;
 }
 
-/** What the operator measures the time of: growth that lasts too long is given up. */
+/** The timers of a volume expansion: one that lasts too long is given up. */
 export function volumeTimers(m: Member): readonly Timer[] {
   const { requested = 0, capacity = requested } = m.claim ?? {};
   return [...(capacity < requested ? [growingTimer(m)] : []), ...(awaitsNewPod(m) ? [fileSystemTimer(m)] : [])];
@@ -112,8 +116,8 @@ function whyNotGrown(o: Observed, m: OnVolume, has: string): string | undefined 
 }
 
 /**
- * If the operator cannot read the StorageClass, it tries to grow the volume. With `updatePolicy: Replace` it replaces
- * the member instead, because that always works.
+ * Why the StorageClass prevents the expansion. If the operator cannot read the StorageClass, it tries to grow the volume. With `updatePolicy: Replace` it
+ * replaces the member instead, because that always works.
  */
 function whyNotByClass({ cluster: { spec }, classes }: Observed, has: string): string | undefined {
   const found = classes?.[has];
@@ -142,7 +146,7 @@ export function volumeShortfall(o: Observed, m: Member): string | undefined {
 export const whyMoved = (o: Observed, m: Member): string | undefined =>
   isReplacing(o.cluster.spec) ? (whyOtherMedium(o, m) ?? whyCannotGrow(o, m) ?? whyMisplaced(o, m)) : undefined;
 
-/** The volume is perhaps bound to a node on which a new Pod is not allowed. */
+/** Why the spec no longer allows the node of this member. The volume is perhaps bound to a node on which a new Pod is not allowed. */
 function whyMisplaced({ cluster: { spec }, nodes }: Observed, { pod, claim }: Member): string | undefined {
   const has = claim && labelsOf(spec, nodes[pod?.node ?? '']);
   const why = has && whyNotOn(spec, pod?.node ?? '', has);
@@ -166,7 +170,7 @@ type Labels = Readonly<Record<string, string>>;
 type Term = Raw<V1NodeSelectorTerm>;
 type Requirement = Raw<V1NodeSelectorRequirement>;
 
-/** A part of a sentence about the node. Undefined: the node is allowed, or the operator cannot tell. */
+/** Why `nodeSelector` or the node affinity exclude this node, as a part of a sentence. Undefined: the node is allowed, or the operator cannot tell. */
 export function whyNotOn({ pod }: EtcdClusterSpec, node: string, has: Labels): string | undefined {
   const lacking = Object.entries(pod?.nodeSelector ?? {}).find(([name, value]) => has[name] !== value);
   if (lacking !== undefined) return `lacks the label ${lacking.join('=')} of pod.nodeSelector`;

@@ -16,7 +16,7 @@ import { isSwitchOpen } from './standby/switch.ts';
 /** What is wrong with the spec although the API server has accepted it, as sentences. */
 export const specProblems: (o: Observed) => readonly string[] = oncePerObject((o) => {
   const { spec } = o.cluster;
-  // A copy begins again with any version.
+  // A standby can start over with any version.
   return areFirstMembersFinal(o) && !['Copying', 'Following'].includes(o.standby?.phase ?? '')
     ? problemsOf(spec, `${latchedVersions(o).join()} ${mediaOf(o).join()}`)
     : [...problemsOf(spec, ''), ...openingRestore(spec)];
@@ -29,7 +29,7 @@ function latchedVersions(o: Observed): readonly string[] {
   return [...new Set(versions)].filter((version) => version !== undefined);
 }
 
-/** `latched`: versions and media. A part is empty if it is unknown. */
+/** Validates the spec. `latched`: versions and media. A part is empty if it is unknown. */
 const problemsOf = oncePerKey((spec: EtcdClusterSpec, latched: string) => {
   const [versions = '', media = ''] = latched.split(' ');
   return problems(spec, {
@@ -62,7 +62,7 @@ export const isBeingDeleted = (o: Observed): boolean => o.cluster.metadata?.dele
 export const finalizersOf = (o: Observed): readonly string[] => o.cluster.metadata?.finalizers ?? [];
 export const hasFinalizer = (o: Observed): boolean => finalizersOf(o).includes(retentionFinalizer);
 
-/** By the spec as it is now: the user can still change it to keep the PVCs that are left. */
+/** Whether the PVCs are deleted with the cluster. By the spec as it is now: the user can still change it to keep the PVCs that are left. */
 export const deletesPVCs = (o: Observed): boolean =>
   hasClaims(o) && o.cluster.spec.storage.retention.whenDeleted === 'Delete';
 
@@ -70,7 +70,7 @@ export const deletesPVCs = (o: Observed): boolean =>
 
 export type Seen = Pick<Observed, 'cluster' | 'now' | 'restart'>;
 
-/** Undefined: a window is open, the spec has none, or an EtcdOperation ignores them. */
+/** Why changes wait for a maintenance window now. Undefined: a window is open, the spec has none, or an EtcdOperation ignores them. */
 export const closedNow = ({ cluster: { spec }, now, restart }: Seen): Closed | undefined =>
   restart?.ignoresWindows === true ? undefined : closedAt(spec.maintenance?.windows ?? [], now);
 
@@ -79,8 +79,8 @@ export const acceptedTasks = ({ tasks = [] }: Pick<Observed, 'tasks'>, type: Ope
   tasks.filter(({ accepted, spec }) => accepted === true && spec.type === type);
 
 /**
- * For tasks whose work is noted only by its time. Kubernetes and the notes have whole seconds, and the clock of the API server can be ahead. So
- * the work waits for the next second: a note of the same second is possibly that of a deleted operation.
+ * Accepted tasks that are at least a second old. For tasks whose work is noted only by its time. Kubernetes and the notes have whole seconds, and the
+ * clock of the API server can be ahead. So the work waits for the next second: a note of the same second is possibly that of a deleted operation.
  */
 export const tasksOfEarlierSeconds = (o: Pick<Observed, 'tasks' | 'now'>, type: OperationType): readonly Task[] =>
   acceptedTasks(o, type).filter(({ createdAt }) => o.now >= createdAt + 1_000);

@@ -1,4 +1,4 @@
-// The users of an account. With a password, two users take turns, so the old password works while applications load the new one. Pure.
+// The etcd users of an account. With a password, two users alternate, so the old password works while applications load the new one. Pure.
 import { usernamesOf } from '../../../../crd/helpers/accounts.ts';
 import { overlapMs, type Given, type Turn } from '../../../../crd/helpers/grants.ts';
 import type { AuthChange } from '../../../../etcd/auth.ts';
@@ -7,16 +7,20 @@ import { withoutUndefined } from '../../../../values/without-undefined.ts';
 import type { AskingUser } from '../../observed/auth/grants.ts';
 import { askerOf, hasRole, ownUsers, strangersOf, type KnownAccount } from './accounts.ts';
 
+/** A change of etcd's users or roles, or the setting of a password. */
 export type AccountChange = AuthChange | { readonly password: Turn };
 
+/** The current and the former password of an account, and how often it was replaced. */
 export type Turns = Omit<Given, 'generation'>;
 
+/** The changes to the users of an account, and the rotation state that they lead to. */
 export interface Logins {
   readonly changes: readonly AccountChange[];
-  /** After the changes. Undefined: the account has no login that the operator can vouch for. */
+  /** After the changes. Undefined: the account has no credentials that are known to work. */
   readonly turns?: Turns;
 }
 
+/** What decides which credentials an account can get now. */
 export interface Circumstances {
   readonly now: number;
   /** The account can get new users. */
@@ -32,7 +36,7 @@ export interface Circumstances {
 export const loginsOf = (account: KnownAccount, given: Circumstances): Logins =>
   account.login === 'Certificate' ? byCertificate(account, given) : byPassword(account, given);
 
-/** etcd needs about 60 ms for a password, and 3.4 applies no write meanwhile. */
+/** Plans the user of an account with a client certificate. It gets no password: etcd needs about 60 ms for one, and 3.4 applies no write meanwhile. */
 function byCertificate(account: KnownAccount, { isOpen, last }: Circumstances): Logins {
   const { user } = account;
   if (!isOpen && !hasRole(account, user)) return { changes: [] };
@@ -47,7 +51,10 @@ const ifMissing = (account: KnownAccount, user: string, added: AuthChange): read
 const grant = (account: KnownAccount, user: string): readonly AuthChange[] =>
   hasRole(account, user) ? [] : [{ entry: { kind: 'UserRole', user, role: account.role }, isWanted: true }];
 
-/** The role comes after the password. So a user with the role never has the random password that it starts with. */
+/**
+ * Plans the users of an account with a password. The role comes after the password. So a user with the role never has the random password that it starts
+ * with.
+ */
 function byPassword(account: KnownAccount, circumstances: Circumstances): Logins {
   const { isOpen, seed, given } = circumstances;
   const isSet = (turn: Turn) =>
@@ -81,10 +88,11 @@ function turnsOf(account: KnownAccount, { now, isOpen, seed, last }: Circumstanc
   return canTurn && asker !== undefined && seed !== undefined ? turned(account, asker, seed, running) : running;
 }
 
+/** Whether the Secret of the application already has the current user. */
 const isShown = ({ password }: Turns, asker: AskingUser | undefined): boolean =>
   asker?.username !== undefined && asker.username === password?.username;
 
-/** The hour begins when the Secret has the new user. */
+/** Drops the former password after the overlap. That hour begins when the Secret has the new user. */
 function withOverlap(last: Given, asker: AskingUser | undefined, now: number): Turns {
   const { generation: _, ...turns } = last;
   if (turns.former === undefined || !isShown(turns, asker)) return turns;
@@ -93,8 +101,8 @@ function withOverlap(last: Given, asker: AskingUser | undefined, now: number): T
 }
 
 /**
- * The number of a turn follows from the EtcdUser. So without notes, the user in the Secret gets the same password again, and a replaced
- * password never returns.
+ * Moves to the other user and a new password, if the EtcdUser requests that or the seed has changed. The number of a password (`turn`) follows from the
+ * EtcdUser. So without notes, the user in the Secret gets the same password again, and a replaced password never returns.
  */
 function turned(account: KnownAccount, asker: AskingUser, seed: string, turns: Turns | undefined): Turns {
   const { replacements } = asker;

@@ -6,10 +6,11 @@ import type { KnownAccount, Seen } from './accounts.ts';
 
 export type Permission = Extract<AuthEntry, { readonly kind: 'Permission' }>;
 
+/** The permissions that the role of the account has in etcd. */
 export const permissionsFound = ({ found = [] }: KnownAccount): readonly Permission[] =>
   found.filter((entry) => entry.kind === 'Permission');
 
-/** Without its EtcdUser, the spec of the cluster still says what an account can have at most. */
+/** The permissions that an account is entitled to. Without its EtcdUser, the spec of the cluster still says what an account can have at most. */
 export function permissionsAllowed({ cluster }: Seen, { asker, namespace, role }: KnownAccount): readonly Permission[] {
   if (asker === 'gone') return [];
   const prefixes = namespace === cluster.metadata?.namespace ? [''] : delegatedPrefixes(cluster, namespace);
@@ -25,6 +26,7 @@ export function permissionsKept(o: Seen, account: KnownAccount): readonly Permis
   return merged([...staying, ...allowed.filter((each) => isCovered(each, found) && !isCovered(each, staying))]);
 }
 
+/** Whether the other permissions together allow all that this one does. */
 const isCovered = (permission: Permission, others: readonly Permission[]): boolean =>
   (permission.access === 'ReadWrite' ? ['Read', 'Write'] : [permission.access]).every((access) =>
     isWithin(
@@ -33,9 +35,10 @@ const isCovered = (permission: Permission, others: readonly Permission[]): boole
     ),
   );
 
+/** Identifies the key range of a permission, whatever its access. */
 const placeOf = ({ key, rangeEnd }: Permission): string => `${String(key.length)} ${key}${rangeEnd}`;
 
-/** One permission for the same keys. */
+/** Merges permissions for the same key range into one. */
 function merged(all: readonly Permission[]): readonly Permission[] {
   const byPlace = new Map<string, Permission>();
   for (const each of all) {
@@ -46,8 +49,8 @@ function merged(all: readonly Permission[]): readonly Permission[] {
 }
 
 /**
- * New permissions come first, so keys that stay allowed never fail.
- * If two ranges begin with one key, etcd can keep the old access beside the new one. Only a removal ends both.
+ * The grants and revocations that lead to the wanted permissions. New permissions come first, so keys that stay allowed never fail. If two ranges begin
+ * with one key, etcd can keep the old access beside the new one. Only a removal ends both.
  */
 export function permissionChanges(account: KnownAccount, wanted: readonly Permission[]): readonly AuthChange[] {
   const found = permissionsFound(account);

@@ -13,8 +13,10 @@ import { oncePerObject } from '../../../../values/memo.ts';
 import type { AskingUser } from '../../observed/auth/grants.ts';
 import type { Observed } from '../../observed/observed.ts';
 
+/** The fields of an observation that decisions about accounts use. */
 export type Seen = Pick<Observed, 'cluster' | 'members' | 'auth' | 'grants' | 'now' | 'earlier'>;
 
+/** The account of an EtcdUser, with what etcd, the notes and the EtcdUser say about it. */
 export interface KnownAccount extends Account {
   readonly role: string;
   readonly isInEtcd: boolean;
@@ -25,12 +27,13 @@ export interface KnownAccount extends Account {
   readonly found: readonly AuthEntry[] | undefined;
 }
 
+/** The accounts whose role exists in etcd. */
 export const accountsInEtcd = ({ auth }: Pick<Observed, 'auth'>): readonly Account[] =>
   (auth?.entries ?? []).flatMap((entry) => (entry.kind === 'Role' ? (accountOf(entry.role) ?? []) : []));
 
 const askedBy = ({ namespace, uid, access: { login, user } }: AskingUser): Account => ({ namespace, uid, login, user });
 
-/** In the order of their rights to a name: what etcd has, what is noted as free, and then the older EtcdUser. */
+/** All known accounts, in the order of their rights to a name: what etcd has, what is noted as free, and then the older EtcdUser. */
 export const accountsOf: (o: Seen) => readonly KnownAccount[] = oncePerObject((o) => {
   if (o.grants === undefined) return [];
   const { users, listed, skipped = [], notes, found } = o.grants;
@@ -56,7 +59,7 @@ export const accountsOf: (o: Seen) => readonly KnownAccount[] = oncePerObject((o
   );
 });
 
-/** An EtcdUser that has a place keeps it. */
+/** The requested accounts that fit into the limits. An EtcdUser that already has an account keeps it. */
 function admitted(users: readonly AskingUser[], before: readonly Account[]): readonly Account[] {
   const placed = new Map(before.map((account) => [account.uid, account]));
   const all = [...placed.values()];
@@ -69,10 +72,11 @@ function admitted(users: readonly AskingUser[], before: readonly Account[]): rea
     );
 }
 
+/** The EtcdUser that requests this account. Undefined if it is gone or unknown. */
 export const askerOf = ({ asker }: KnownAccount): AskingUser | undefined =>
   typeof asker === 'string' ? undefined : asker;
 
-/** The names that `spec.auth.users` cannot have. */
+/** The user names that accounts hold, and that `spec.auth.users` therefore cannot have. */
 export function namesOfAccounts(o: Pick<Observed, 'auth' | 'grants'>): ReadonlySet<string> {
   const noted = (o.grants?.notes?.grants ?? []).filter(({ taken }) => taken === undefined);
   return new Set([...accountsInEtcd(o), ...noted].flatMap(usernamesOf).filter((name) => !reservedNames.includes(name)));
@@ -83,12 +87,16 @@ export const rolesOf = ({ found = [] }: KnownAccount, user: string): readonly st
 
 export const hasRole = (account: KnownAccount, user: string): boolean => rolesOf(account, user).includes(account.role);
 
+/** Whether the role of the account exists in etcd. */
 export const isRoleFound = ({ found = [] }: KnownAccount): boolean => found.some(({ kind }) => kind === 'Role');
 
 const usersFound = ({ found = [] }: KnownAccount): readonly string[] =>
   found.flatMap((entry) => (entry.kind === 'User' ? entry.user : []));
 
-/** The role comes first and goes last. So a user without any role is what a crash has left. */
+/**
+ * The etcd users that belong to the account: those with its role, or without any. The role is created first and removed last, so a user without any role
+ * is what a crash has left.
+ */
 export const ownUsers = (account: KnownAccount): readonly string[] =>
   usersFound(account).filter(
     (user) =>
@@ -97,6 +105,6 @@ export const ownUsers = (account: KnownAccount): readonly string[] =>
       (hasRole(account, user) || rolesOf(account, user).length === 0),
   );
 
-/** Somebody else has made a user with a name of the account. */
+/** The etcd users that have a name of the account, and that somebody else has created. */
 export const strangersOf = (account: KnownAccount): readonly string[] =>
   usersFound(account).filter((user) => !ownUsers(account).includes(user));

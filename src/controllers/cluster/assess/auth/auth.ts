@@ -26,11 +26,11 @@ type Seen = Pick<Observed, 'cluster' | 'members' | 'auth' | 'authNotes'>;
 const on: AuthEntry = { kind: 'Enabled' };
 const has = (entries: readonly AuthEntry[], entry: AuthEntry): boolean => entries.some((each) => same(each, entry));
 
-/** While etcd does not answer: as the status says. */
+/** Whether authentication is enabled in etcd. While etcd does not answer: as the status says. */
 export const isAuthOn = ({ auth, cluster }: Pick<Observed, 'auth' | 'cluster'>): boolean =>
   auth === undefined ? cluster.status?.auth?.enabled === true : has(auth.entries, on);
 
-/** The data of a snapshot can have older users and passwords. */
+/** The auth notes that hold for this etcd cluster. Those of another cluster ID are reset: the data of a snapshot can have older users and passwords. */
 export function notesOf(o: Seen): AuthNotes {
   const clusterID = latchedClusterID(o) ?? '';
   const trimmed = trimmedIn(o.authNotes);
@@ -46,7 +46,10 @@ export function notesOf(o: Seen): AuthNotes {
   return { ...notes, trimmed };
 }
 
-/** After a restore in place or a loss of quorum, the new etcd cluster has users of the old one, also some that the spec had removed. */
+/**
+ * The entries that the operator had added to the previous etcd cluster. After a restore in place or a loss of quorum, the new etcd cluster has users of
+ * the old one, also some that the spec had removed.
+ */
 function madeBefore({ cluster, authNotes }: Seen, clusterID: string): readonly AuthEntry[] {
   const last = cluster.status?.recoveries?.at(-1);
   const isSuccessor = last?.newClusterID === clusterID && authNotes?.clusterID === last.clusterID;
@@ -66,6 +69,7 @@ export function authNames(o: Seen): AuthNames {
   };
 }
 
+/** A password to set for a user. */
 export interface PasswordChange {
   readonly user: string;
   /** Absent: a random password replaces that of a Secret which the spec no longer names. */
@@ -103,7 +107,7 @@ export function authChanges(o: Observed): AuthChanges {
   };
 }
 
-/** The users and roles of EtcdUsers belong to the rule `grants` alone. */
+/** Returns a predicate: whether an entry belongs to no EtcdUser. The users and roles of EtcdUsers belong to the rule `grants` alone. */
 function isOfNoAccount(o: Observed): (entry: AuthEntry) => boolean {
   const names = namesOfAccounts(o);
   return (entry) =>
@@ -115,6 +119,7 @@ const isSamePlace = (a: AuthEntry, b: AuthEntry): boolean =>
   a.kind === 'Permission' && b.kind === 'Permission' ? same({ ...a, access: b.access }, b) : same(a, b);
 
 const order = ['UserRole', 'User', 'Permission', 'Role', 'Enabled'] as const;
+/** Sorts a role binding before its user, and a permission before its role. */
 const wholeLast = (a: AuthEntry, b: AuthEntry): number => order.indexOf(a.kind) - order.indexOf(b.kind);
 
 function passwordChanges(o: Observed, added: readonly AuthEntry[]): readonly PasswordChange[] {
@@ -163,7 +168,7 @@ export function notesAfter(o: Seen, { added, removed, passwords }: AuthChanges):
 
 export const wantsAuth = ({ cluster }: Pick<Observed, 'cluster'>): boolean => cluster.spec.auth?.enabled === true;
 
-/** The spec says so, or no longer asks for what the operator has turned on. By hand, authentication stays on. */
+/** Whether to turn authentication off: the spec says so, or no longer asks for what the operator has turned on. If it was turned on by hand, it stays on. */
 export const isAuthOver = (o: Seen): boolean =>
   isAuthOn(o) && !wantsAuth(o) && (o.cluster.spec.auth !== undefined || has(notesOf(o).made, on));
 
@@ -172,14 +177,17 @@ export const loginsWithSecret = ({ cluster: { spec } }: Pick<Observed, 'cluster'
     secret === undefined ? [] : [{ user, secret }],
   );
 
-/** With a password that a newer member writes, anybody can log in at members of etcd 3.4. */
+/** Whether members of 3.4 and of another minor version are mixed. With a password that a newer member writes, anybody can log in at members of etcd 3.4. */
 export function isBetween34And35(o: Pick<Observed, 'members'>): boolean {
   const versions = o.members.flatMap((m) => [m.latch.version, answerOf(m)?.version]);
   const minors = new Set(versions.flatMap((version) => (version === undefined ? [] : [minorOf(version)])));
   return minors.has('3.4') && minors.size > 1;
 }
 
-/** No client has ever reached the cluster: it is new. So clients wait until authentication is on, unless members must first restart with TLS. */
+/**
+ * Whether clients are kept out until authentication is on. Only in a new cluster that no client has ever reached, and not if members must first restart
+ * with TLS.
+ */
 export function awaitsAuth(o: Seen): boolean {
   const { auth, history = [], plan } = o.cluster.status ?? {};
   const wasSettled = [plan, ...history].some((each) => each?.kind === 'Settled');
@@ -196,14 +204,14 @@ export const hasUsers = (o: Seen): boolean => o.cluster.spec.auth !== undefined 
 type Auth = NonNullable<EtcdClusterSpec['auth']>;
 type Role = NonNullable<Auth['roles']>[number];
 
-/** etcd turns authentication on only with this user. Where members ask for certificates, the operator is this user. */
+/** The user root and its role. etcd turns authentication on only with this user. Where members ask for certificates, the operator is this user. */
 export const rootEntries: readonly AuthEntry[] = [
   { kind: 'Role', role: 'root' },
   { kind: 'User', user: 'root' },
   { kind: 'UserRole', user: 'root', role: 'root' },
 ];
 
-/** In the order in which etcd accepts them. Whether authentication is on is not among them. */
+/** The users, roles and permissions of the spec, in the order in which etcd accepts them. Whether authentication is on is not among them. */
 const wantedEntries = ({ roles = [], users = [] }: Auth): readonly AuthEntry[] => [
   ...rootEntries,
   ...roles.flatMap(entriesOfRole),
@@ -225,7 +233,7 @@ const entriesOfRole = ({ name: role, permissions = [] }: Role): AuthEntry[] => [
 
 type Permission = Extract<AuthEntry, { readonly kind: 'Permission' }>;
 
-/** etcd keeps one permission for the same keys of a role. */
+/** Adds a permission, or merges it with one for the same keys. etcd keeps one permission for the same keys of a role. */
 function together(all: readonly Permission[], next: Permission): readonly Permission[] {
   const same = all.findIndex(({ key, rangeEnd }) => key === next.key && rangeEnd === next.rangeEnd);
   const before = all[same];
@@ -244,7 +252,7 @@ export interface PVC {
   readonly uid: string;
 }
 
-/** The PVCs own the notes as well: a cluster that continues with their data has the same users. */
+/** The ConfigMap with the auth notes. The PVCs own the notes as well: a cluster that continues with their data has the same users. */
 export function authNotes(cluster: ClusterName, pvcs: readonly PVC[], data: NonNullable<ConfigMap['data']>): ConfigMap {
   const metadata = ownedMetadata(cluster, authNotesName(cluster.name), clusterLabels(cluster));
   const { apiVersion, kind } = claims;

@@ -22,6 +22,7 @@ import { latchedClusterID } from '../identity.ts';
 import { isHealthy, isVoter } from '../members.ts';
 import { currentTLS } from '../tls.ts';
 
+/** The changes to one account in etcd, and its note before and after them. */
 export interface Work {
   readonly account: KnownAccount;
   readonly changes: readonly AccountChange[];
@@ -30,7 +31,7 @@ export interface Work {
   readonly after: Grant | undefined;
 }
 
-/** A voter that serves, with https if there is one. */
+/** The voter to send calls about users to: a healthy one, with https if there is one. */
 export function viaOf({ members }: Seen): { readonly name: string; readonly isSecure: boolean } | undefined {
   const serving = members
     .filter((m) => isVoter(m) && isHealthy(m))
@@ -43,10 +44,11 @@ export const targets = { notes: 'notes', seed: 'seed' } as const;
 
 const restMs = 30_000;
 
-/** A step that was refused waits, so that the others go on. */
+/** Whether a step with this target was refused recently. It then waits, so that the others go on. */
 export const isResting = ({ earlier, now }: Seen, target: string): boolean =>
   earlier?.refusedAside?.some((each) => each.target === target && now - each.at < restMs) === true;
 
+/** The work for each known account, in the order of their rights to a name. */
 export const workOf: (o: Seen) => readonly Work[] = oncePerObject((o) => {
   const accounts = accountsOf(o);
   const holders = new Map<string, KnownAccount>();
@@ -79,7 +81,7 @@ function workFor(o: Seen, account: KnownAccount, rival: Rival | undefined, chanc
   return { account, changes: removal(account), before: refused, after: refused };
 }
 
-/** The EtcdUser has gone, or nothing is left of its permissions. */
+/** Whether the account is to be removed: its EtcdUser is gone, or nothing is left of its permissions. */
 function isLeaving(o: Seen, account: KnownAccount): boolean {
   const { asker, found } = account;
   if (found === undefined || !isRestricted(account)) return false;
@@ -88,10 +90,11 @@ function isLeaving(o: Seen, account: KnownAccount): boolean {
   return (isEmpty ? permissionsAllowed(o, account) : permissionsKept(o, account)).length === 0;
 }
 
+/** The EtcdUser is gone, unknown or refused, so the account gets nothing new. */
 const isRestricted = ({ asker }: KnownAccount): boolean =>
   typeof asker === 'string' || asker.access.refusal !== undefined;
 
-/** An account that works keeps its names. */
+/** A user name of the account that the spec or somebody else has taken. An account that works keeps its names. */
 function takenName({ cluster }: Seen, account: KnownAccount): string | undefined {
   const names = usernamesOf(account);
   if (ownUsers(account).some((user) => hasRole(account, user))) return undefined;
@@ -100,6 +103,7 @@ function takenName({ cluster }: Seen, account: KnownAccount): string | undefined
   return names.find((name) => [...ofSpec, ...strangersOf(account)].includes(name));
 }
 
+/** The account has a note, which records no name conflict. */
 const isNoted = ({ note }: KnownAccount): boolean => note !== undefined && note.taken === undefined;
 
 const removal = (account: KnownAccount): readonly AccountChange[] => [
@@ -107,8 +111,9 @@ const removal = (account: KnownAccount): readonly AccountChange[] => [
   ...(isRoleFound(account) ? [{ entry: { kind: 'Role', role: account.role }, isWanted: false } as const] : []),
 ];
 
+/** What the state of the cluster allows for all accounts. */
 interface Chances {
-  /** Without authentication, each certificate opens everything. */
+  /** Authentication is on. Without authentication, each certificate opens everything. */
   readonly isOn: boolean;
   /** What the notes call given is true of this etcd cluster. */
   readonly areNotesTrue: boolean;
@@ -136,6 +141,7 @@ const usable = (seed: GrantFacts['seed']): string | undefined =>
 const getsMore = (o: Seen, account: KnownAccount): boolean =>
   isNoted(account) && !isRestricted(account) && !isEnding(o, account);
 
+/** The work for an account that stays: its role, permissions and users. */
 function upkeep(o: Seen, account: KnownAccount, chances: Chances): Work {
   const { given, last } = givenOf(account, chances);
   const isGranting = chances.isOn && getsMore(o, account);
@@ -152,19 +158,22 @@ function upkeep(o: Seen, account: KnownAccount, chances: Chances): Work {
   };
 }
 
+/** The changes to the role of an account. Unless `isWhole`, its permissions are only reduced. */
 function roleChanges(o: Seen, account: KnownAccount, isWhole: boolean): readonly AccountChange[] {
   if (!isWhole) return permissionChanges(account, permissionsKept(o, account));
   const role = { entry: { kind: 'Role', role: account.role }, isWanted: true } as const;
   return [...(isRoleFound(account) ? [] : [role]), ...permissionChanges(account, permissionsAllowed(o, account))];
 }
 
+/** The fields of a note: `given` while authentication is on and something is given, else `earlier`. */
 const afterwards = ({ isOn }: Chances, last: Given | undefined, given: Given | undefined): Partial<Grant> =>
   isOn && given !== undefined ? { given } : withoutUndefined<Partial<Grant>>({ earlier: last });
 
+/** The EtcdUser or its namespace is being deleted. */
 const isEnding = ({ grants }: Seen, account: KnownAccount): boolean =>
   askerOf(account)?.isDeleting === true || grants?.ending.includes(account.uid) === true;
 
-/** Somebody has added them by hand. */
+/** Revokes all other roles from the users of the account. Somebody has added them by hand. */
 const otherRoles = (account: KnownAccount): readonly AccountChange[] =>
   ownUsers(account).flatMap((user) =>
     rolesOf(account, user)
@@ -172,6 +181,7 @@ const otherRoles = (account: KnownAccount): readonly AccountChange[] =>
       .map((role) => ({ entry: { kind: 'UserRole', user, role }, isWanted: false }) as const),
   );
 
+/** `given`: as noted for this etcd cluster. `last`: as noted last, for any. */
 const givenOf = ({ note }: KnownAccount, { areNotesTrue }: Chances) => ({
   given: areNotesTrue ? note?.given : undefined,
   last: note?.given ?? note?.earlier,
@@ -184,7 +194,7 @@ function carried(account: KnownAccount, chances: Chances): Grant | undefined {
   return noteOf(account, afterwards(chances, last, given));
 }
 
-/** Undefined if only etcd knows the account. */
+/** The note of an account with this state. Undefined if only etcd knows the account. */
 function noteOf(account: KnownAccount, state: Partial<Grant>): Grant | undefined {
   const { uid, namespace, user, login, note } = account;
   const name = askerOf(account)?.name ?? note?.name;

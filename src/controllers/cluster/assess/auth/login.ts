@@ -19,20 +19,27 @@ export const wantsLogin = (o: Pick<Seen, 'cluster'>): boolean =>
 /** The operator has created its user, or has begun to. */
 export const hasLogin = ({ authNotes }: Seen): boolean => authNotes?.operator !== undefined;
 
-/** Otherwise somebody has turned authentication on by hand, and only a certificate lets the operator in. */
+/** Whether the operator logs in with its own password. Otherwise somebody has turned authentication on by hand, and only a certificate lets the operator in. */
 const usesLogin = (o: Seen): boolean => wantsAuth(o) || hasLogin(o);
 
 /** This etcd cluster has got the password that the Secret has now, and no member has refused it since. */
 export const isLoginReady = (o: Seen): boolean =>
   o.login !== undefined && o.login.version !== '' && o.login.version === notesOf(o).operator;
 
+/** The member has https, and asks clients for no certificate. */
 export const lacksCertificates = ({ pod }: Member): boolean => pod?.withoutCertificates === true;
 
-/** Also after the spec has changed, until the last member asks for certificates or authentication is off. */
+/**
+ * Whether the operator needs its own user with a password. Also after the spec has changed, until the last member asks for certificates or authentication
+ * is off.
+ */
 export const needsLogin = (o: Seen): boolean =>
   wantsLogin(o) || (o.members.some(lacksCertificates) && (awaitsAuth(o) || (hasLogin(o) && isAuthOn(o))));
 
-/** An earlier CRD allowed this name. Such a user has a password that an application knows, so it must never get the role root. */
+/**
+ * Whether `spec.auth.users` has the name of the operator's user. An earlier CRD allowed this name. Such a user has a password that an application knows,
+ * so it must never get the role root.
+ */
 export const isNameTaken = ({ cluster }: Seen): boolean =>
   cluster.spec.auth?.users?.some(({ name }) => name === operatorUser) === true;
 
@@ -40,16 +47,20 @@ export const isNameTaken = ({ cluster }: Seen): boolean =>
 export const mustAskForCertificate = (o: Seen, m: Member | undefined): boolean =>
   !isOfCopy(m) && (awaitsUsers(o) || awaitsPassword(o, m));
 
-/** Clients must get in right after the takeover. The operator then gets in with the password of root. */
+/** Such a member never falls back to client certificates. Clients must get in right after the takeover. The operator then gets in with the password of root. */
 const isOfCopy = (m: Member | undefined): boolean => m?.latch.standby === 'Follows';
 
+/** Whether the member needs client certificates until etcd has the operator's password. */
 function awaitsPassword(o: Seen, m: Member | undefined): boolean {
   if (!wantsNoCertificates(o) || isLoginReady(o) || keepsOldPassword(o)) return false;
   if (m !== undefined && lacksCertificates(m) && usesLogin(o)) return false;
   return isAuthOn(o) || hasLogin(o) || (wantsAuth(o) && hasEarlierUsers(o));
 }
 
-/** Until authentication is on, only certificates protect the keys: those of a cluster that has asked for them so far, or those of a snapshot. */
+/**
+ * Whether members need client certificates until authentication is on. Until authentication is on, only certificates protect the keys: those of a cluster
+ * that has asked for them so far, or those of a snapshot.
+ */
 function awaitsUsers(o: Seen): boolean {
   if (!wantsLogin(o) || isAuthOn(o) || o.members.some(lacksCertificates)) return false;
   return isRestored(o) || o.members.some(({ pod }) => (pod?.tls?.client ?? 'Off') !== 'Off');
@@ -57,10 +68,16 @@ function awaitsUsers(o: Seen): boolean {
 
 const isRestored = ({ members }: Seen): boolean => members.some(({ latch }) => latch.restored !== undefined);
 
-/** No password changes during this upgrade, and it could not end while a member waits for one. */
+/**
+ * Whether the operator keeps its earlier password during the upgrade from 3.4. No password changes then, and the upgrade could not end while a member
+ * waits for one.
+ */
 const keepsOldPassword = (o: Seen): boolean => isBetween34And35(o) && (notesOf(o).operator ?? '') !== '';
 
-/** Before a member answers, nobody knows whether its data has authentication on. */
+/**
+ * Whether the data possibly has users: it was restored, or the operator has enabled authentication before. Before a member answers, nobody knows whether
+ * its data has authentication on.
+ */
 const hasEarlierUsers = (o: Seen): boolean =>
   isRestored(o) || o.authNotes?.made.some(({ kind }) => kind === 'Enabled') === true;
 

@@ -18,12 +18,13 @@ export interface Login {
   readonly secret: PasswordSecret;
 }
 
+/** Why the password in a Secret cannot be set. */
 export type PasswordFault = 'NoSecret' | 'NoKey' | Exclude<PasswordFlaw, 'LineBreak'>;
 
 export const flawsIn = ({ auth }: Seen, secret: PasswordSecret): readonly PasswordFlaw[] =>
   auth?.flaws?.[nameOfPassword(secret)] ?? [];
 
-/** What the Secret alone shows. */
+/** Why this password cannot be set, as far as the Secret alone shows. */
 export function faultOf(o: Seen, notes: AuthNotes, { user, secret }: Login): PasswordFault | undefined {
   const version = o.auth?.passwords[nameOfPassword(secret)];
   const flaws = flawsIn(o, secret);
@@ -33,19 +34,25 @@ export function faultOf(o: Seen, notes: AuthNotes, { user, secret }: Login): Pas
   return flaws.includes('TooLong') && !possiblyFits ? 'TooLong' : undefined;
 }
 
-/** Early patches of 3.4 take a long password, and later ones refuse it. Each member decides alone, so all must run the same. */
+/**
+ * Whether all members run the same patch of 3.4. Early patches of 3.4 take a long password, and later ones refuse it. Each member decides alone, so all
+ * must run the same.
+ */
 function runsOnePatchOf34({ members }: Seen): boolean {
   const [version = '', ...others] = new Set(members.flatMap((m) => answerOf(m)?.version ?? m.latch.version ?? []));
   return minorOf(version) === '3.4' && others.length === 0;
 }
 
-/** Notes without the list are from 0.1.0. */
+/** The users whose password is set without its final line break. Notes without the list are from 0.1.0: then all users. */
 export const trimmedIn = (notes: AuthNotes | undefined): readonly string[] =>
   notes?.trimmed ?? Object.keys(notes?.passwords ?? {});
 
 export const isTrimmed = (notes: AuthNotes, user: string): boolean => trimmedIn(notes).includes(user);
 
-/** With a password that has no line break, the application no longer depends on the difference. */
+/**
+ * Whether trimming continues: the Secret has no password, or one with a line break. With a password that has no line break, the application no longer
+ * depends on the difference.
+ */
 export const staysTrimmed = (o: Seen, { secret }: Login): boolean =>
   (o.auth?.passwords[nameOfPassword(secret)] ?? '') === '' || flawsIn(o, secret).includes('LineBreak');
 
@@ -57,7 +64,10 @@ export const refusalOf = ({ auth, earlier }: Remembered, { user, secret }: Login
     (each) => each.user === user && each.version === auth?.passwords[nameOfPassword(secret)],
   );
 
-/** Each pause is as long as all before it: a short refusal ends soon, and a lasting one leaves the status steady. */
+/**
+ * Whether the retry of a refused password still waits. Each pause is as long as all before it: a short refusal ends soon, and a lasting one leaves the
+ * status steady.
+ */
 export function isResting(o: Remembered, login: Login): boolean {
   const refusal = refusalOf(o, login);
   return refusal !== undefined && o.now < refusal.at + Math.max(firstPauseMs, refusal.at - refusal.since);

@@ -1,10 +1,10 @@
-// Whether EtcdUsers of other namespaces have a login, or had one from a CA that members still trust. Pure.
+// Whether EtcdUsers of other namespaces have credentials, or had a certificate from a CA that members still trust. Pure.
 import type { EtcdClusterStatus } from '../../../../crd/schema/etcdcluster.ts';
 import { milliseconds, rfc3339 } from '../../../../values/time.ts';
 import type { Observed } from '../../observed/observed.ts';
 import { accountsInEtcd } from './accounts.ts';
 
-/** By the notes, and by etcd: somebody can have deleted the notes. */
+/** The other namespaces that have an account. By the notes, and by etcd: somebody can have deleted the notes. */
 export function namespacesOfTenants(o: Observed): readonly string[] {
   const accounts = [...(o.grants?.notes?.grants ?? []), ...accountsInEtcd(o)];
   return [...new Set(accounts.map(({ namespace }) => namespace))]
@@ -12,7 +12,7 @@ export function namespacesOfTenants(o: Observed): readonly string[] {
     .sort();
 }
 
-/** Nothing else remembers that a certificate has left the namespace. */
+/** `status.tenants`, kept until the CA of the last tenant is no longer trusted. Nothing else remembers that a certificate has left the namespace. */
 export function tenantsStatus(o: Observed): EtcdClusterStatus['tenants'] {
   const { tenants: before } = { ...o.cluster.status };
   const present = namespacesOfTenants(o).length > 0;

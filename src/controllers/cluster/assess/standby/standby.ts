@@ -1,4 +1,4 @@
-// Questions about a copy: which members it has, whose data they have, and whether they follow. Pure.
+// The state of a standby: which members it has, whose data they have, and whether they replicate the source. Pure.
 import type { Base, FedCopy, Origin } from '../../../../agent/protocol/feed-task.ts';
 import type { EtcdClusterSpec } from '../../../../crd/schema/etcdcluster.ts';
 import { peerScheme } from '../../../../etcd/tls-arguments.ts';
@@ -16,10 +16,10 @@ import { isHibernated } from '../wanted.ts';
 
 type Seen = Pick<Observed, 'standby'>;
 
-/** The members have no leader of their own, or the operator has not seen one yet. */
+/** Whether the cluster is a standby that has not taken over: its members have no leader of their own, or the operator has not seen one yet. */
 export const isCopy = ({ standby }: Seen): boolean => standby !== undefined && standby.phase !== 'TakenOver';
 
-/** A Switch is at work on the copy. */
+/** A Switch (cutover) of the standby is in progress. */
 export const isSwitching = ({ standby }: Seen): boolean =>
   standby !== undefined && ['Fencing', 'TakingBack', 'TakingOver'].includes(standby.phase);
 
@@ -34,14 +34,15 @@ export function baseOfFeeder({ standby }: Seen): Base | undefined {
 
 export const namesOfCopy = ({ cluster }: Observed): readonly string[] => cluster.status?.bootstrap?.members ?? [];
 
-/** Without the members of an earlier copy. */
+/** The members of the standby, without those from before its replication started over. */
 export const copyMembers = (o: Observed): readonly Member[] =>
   o.members.filter(({ name }) => namesOfCopy(o).includes(name));
 
+/** Whether the base snapshot is restored to the PVC of the member. */
 export const hasBase = ({ claim, latch }: Member): boolean =>
   claim !== undefined && latch.restored !== undefined && latch.restored !== 'No';
 
-/** The base that the PVCs of the copy were created for. */
+/** The base that the PVCs of the standby were created for. */
 export const baseOf = (o: Observed): CopyOf | undefined => copyMembers(o).flatMap((m) => copyOf(m.latch) ?? [])[0];
 
 export function haveAllBase(o: Observed): boolean {
@@ -55,6 +56,7 @@ export function copyState(o: Observed) {
   return copy !== undefined && copy.base === baseOf(o)?.base ? copy : undefined;
 }
 
+/** Whether the member runs, and the feeder reports a revision for it. */
 export const follows = (o: Observed, { name, pod, latch }: Member): boolean =>
   !isSetAside(latch) &&
   pod?.container.state === 'running' &&
@@ -64,7 +66,7 @@ export const follows = (o: Observed, { name, pod, latch }: Member): boolean =>
 export const followAll = (o: Observed): boolean =>
   copyState(o)?.revision !== undefined && haveAllBase(o) && copyMembers(o).every((m) => follows(o, m));
 
-/** In milliseconds, by the clock of the feeder. Undefined until the members have caught up once. */
+/** The replication lag, by the clock of the feeder. Undefined until the members have caught up once. */
 export function delayOf(o: Observed): number | undefined {
   const { completeTime } = copyState(o) ?? {};
   return completeTime === undefined
@@ -72,14 +74,14 @@ export function delayOf(o: Observed): number | undefined {
     : milliseconds(o.standby?.state?.time ?? '') - milliseconds(completeTime);
 }
 
-/** The members have followed to this revision. The status has it for the time without a feeder. */
+/** The revision up to which the members have replicated. The status has it for the time without a feeder. */
 export const followedRevision = (o: Observed): number | undefined =>
   numberOf(copyState(o)?.revision) ?? o.cluster.status?.standby?.revision;
 
 const numberOf = (digits: string | undefined): number | undefined =>
   digits === undefined ? undefined : Number(digits);
 
-/** What the PVC of this member has. An earlier copy has its last revision in the note. */
+/** How far the PVC of this member has replicated the source. That of an earlier standby has its last revision in the note. */
 export function extentOf(o: Observed, m: Member): CopyOf | undefined {
   const noted = copyOf(m.latch);
   if (noted === undefined || isSetAside(m.latch)) return noted;
@@ -87,13 +89,14 @@ export function extentOf(o: Observed, m: Member): CopyOf | undefined {
   return { ...noted, revision, term: Math.max(noted.term, o.cluster.status?.standby?.sourceTerm ?? 0) };
 }
 
-/** The most that any PVC has of the source. Undefined if no PVC has data: then any source is right. */
+/** The furthest position of the source that any PVC has. Undefined if no PVC has data: then any source is right. */
 export function keptExtent(o: Observed): Extent | undefined {
   const kept = o.members.filter((m) => hasBase(m) && m.claim?.deleting === false && whyDataGone(o, m) === undefined);
   const [most] = kept.flatMap((m) => extentOf(o, m) ?? []).sort((a, b) => b.revision - a.revision || b.term - a.term);
   return most;
 }
 
+/** Converts a position of the source to the form of the feeder's protocol. */
 export const asOrigin = ({ clusterID, revision, term }: Extent): Origin => ({
   clusterID,
   revision: String(revision),
@@ -106,11 +109,11 @@ export const asExtent = ({ clusterID, revision, term }: Origin): Extent => ({
   term: Number(term),
 });
 
-/** For the orders of the feeder. Undefined until all members have the base. */
+/** The standby as the orders of the feeder describe it. Undefined until all members have the base. */
 export const fedCopy = (o: Observed): FedCopy | undefined =>
   haveAllBase(o) && baseOf(o) !== undefined ? namedCopy(o) : undefined;
 
-/** Also with members whose PVC is deleted: a fence must end even if no PVC is left. */
+/** The base, members and votes of the standby, for the feeder. Also with members whose PVC is deleted: a fence must end even if no PVC is left. */
 export function namedCopy(o: Observed): FedCopy {
   const [names, cluster] = [namesOfCopy(o), clusterName(o)];
   const first = copyMembers(o).find(({ latch }) => copyOf(latch) !== undefined);
@@ -138,7 +141,10 @@ function extentWithoutPVC({ cluster, standby }: Observed): CopyOf {
   return { base, clusterID, revision, term };
 }
 
-/** With the users of the source, etcd knows the operator by its certificate, or by the password of root. */
+/**
+ * Whether the operator can still log in if the source has authentication on. With the users of the source, etcd knows the operator by its certificate, or
+ * by the password of root.
+ */
 export function acceptsUsers(spec: EtcdClusterSpec): boolean {
   const knowsRoot = spec.auth?.enabled === true && spec.auth.rootPasswordSecret !== undefined;
   return wantedTLS(spec).client !== 'Off' && (spec.tls?.client.requireCertificate === true || knowsRoot);

@@ -6,17 +6,17 @@ import type { OldPod } from '../../observed/standby/source-objects.ts';
 
 type Noted = Pick<Observed, 'cluster'>;
 
-/** The note of a switch that has begun, and is neither complete nor taken back. */
+/** The note of a switch that has begun, and is neither complete nor rolled back. */
 export function openSwitch({ cluster: { status } }: Noted): SwitchStatus | undefined {
   return status?.switch?.completionTime === undefined ? status?.switch : undefined;
 }
 
 export const isSwitchOpen = (o: Noted): boolean => openSwitch(o) !== undefined;
 
-/** For the feeder. A later EtcdOperation can have the same name. */
+/** Identifies a switch for the feeder. It includes the time, because a later EtcdOperation can have the same name. */
 export const switchID = ({ operation, askedTime }: SwitchStatus): string => `${operation}@${askedTime}`;
 
-/** Undefined if the feeder does not answer, or has had no order for this switch since its start. */
+/** The feeder's progress on this switch. Undefined if the feeder does not answer, or has had no order for this switch since its start. */
 export function feederOn(o: Observed, note: SwitchStatus): SwitchState | undefined {
   const state = o.standby?.state?.switch;
   return state?.operation === switchID(note) ? state : undefined;
@@ -27,7 +27,7 @@ export const answering = (o: Observed): readonly string[] => [
   ...new Set((o.standby?.state?.answering ?? []).map(({ address }) => address)),
 ];
 
-/** The address of a node says nothing about which of its Pods has answered. */
+/** The Pods that answer as the source. Not those with the address of their node: it says nothing about which of its Pods has answered. */
 export const answeringPods = (o: Observed): readonly OldPod[] =>
   (o.old?.pods ?? []).filter(
     ({ hasNodeAddress, addresses }) => !hasNodeAddress && answering(o).some((each) => addresses.includes(each)),
@@ -41,15 +41,18 @@ export function answeringElsewhere(o: Observed): readonly string[] {
   return [...new Set(all.filter(({ memberID }) => !inPods.includes(memberID)).map(({ address }) => address))];
 }
 
-/** Whoever creates the Pod again. A paused EtcdCluster creates nothing. */
+/** The owner that would recreate this Pod. A paused EtcdCluster creates nothing. */
 export function activeOwner({ old }: Observed, { owner }: OldPod): OldPod['owner'] {
   return owner?.uid === old?.cluster?.uid && old?.cluster?.isPaused === true ? undefined : owner;
 }
 
-/** Without a PVC, the data ends with the Pod. With an owner, the next Pod can start empty, or with the data of an old snapshot. */
+/**
+ * Whether a source Pod has a PVC and no active owner. Without a PVC, the data ends with the Pod. With an owner, the next Pod can start empty, or with the
+ * data of an old snapshot.
+ */
 export const canBeDeleted = (o: Observed, pod: OldPod): boolean => pod.hasPVC && activeOwner(o, pod) === undefined;
 
-/** The revision of the source, if that has accepted writes after the last one that the copy has. */
+/** The revision of the source, if that has accepted writes after the last one that the standby has. */
 export function lateRevision(o: Observed, last: number | undefined): number | undefined {
   const source = o.standby?.state?.source;
   if (last === undefined || source === undefined) return undefined;
