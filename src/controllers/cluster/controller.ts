@@ -106,7 +106,7 @@ export function startClusters(options: ClusterOptions): ClusterController {
     // A refusal is cheap, and must not wait behind the creations of its namespace.
     priorityOf: (key) => (limit.isCandidate(key) ? 'lowest' : precedence.priorityOf(key)),
     givesWay: (priority) => priority === 'low' && turns.isRepairing(),
-    // Many, because passes mostly wait.
+    // Many, because reconciles mostly wait.
     workers: 16,
     backOff,
   });
@@ -159,7 +159,7 @@ function listener(etcd: Etcd, known: Known, askForPass: Loop['enqueue']): LoopOp
   };
   const changed = (kind: Watched['kind'], object: KubeObject, change: Change): void => {
     if (kind === nodes) return nodeChanged(object, change);
-    // Whoever writes an EtcdUser can name any namespace, and a pass would take the Lease there.
+    // Whoever writes an EtcdUser can name any namespace, and a reconcile would take the Lease there.
     if (isOfKind(etcdUsers, object))
       return memory.users.note(object, change).forEach((key) => memory.knows(key) && enqueue(key, change));
     if (kind === pods) podChanged(object, change);

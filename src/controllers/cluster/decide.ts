@@ -5,7 +5,7 @@ import type { Observed } from './observed/observed.ts';
 import { planAside, planCluster, type Plan } from './plan.ts';
 import { faultPlan } from './report/plan.ts';
 
-/** Computes the plan and the background act, once per observation. A rule that throws is a fault of the operator. The pass fails, and the status says so. */
+/** Computes the plan and the background act, once per observation. A rule that throws is a bug of the operator: the reconcile fails, and the status says so. */
 export const decide = oncePerObject(
   (o: Observed): { readonly decided: Plan; readonly aside?: Act | undefined; readonly bug?: unknown } => {
     try {

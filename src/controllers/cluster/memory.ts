@@ -1,4 +1,4 @@
-// What the operator remembers between passes: it saves requests and shows changes. Losing it only delays decisions: timers begin again.
+// What the operator remembers between reconciles: it saves requests and shows changes. Losing it only delays decisions: timers begin again.
 import type { EtcdCluster } from '../../crd/schema/etcdcluster.ts';
 import type { KubeError, PasswordRefused } from '../../errors.ts';
 import type { Asked } from '../../etcd/endpoint.ts';
@@ -43,9 +43,9 @@ interface Entry {
   outdated?: AbortController;
   earlier?: EarlierObservation | undefined;
   refusal?: Refusal | undefined;
-  /** Every pass since then has failed. */
+  /** Every reconcile since then has failed. */
   failingSince?: number | undefined;
-  /** The steps of the last pass, and how many passes in a row executed the same steps. */
+  /** The steps of the last reconcile, and how many reconciles in a row executed the same steps. */
   carriedOut?: { readonly steps: string; readonly times: number } | undefined;
   /** The steps of each act of the last minute. */
   acts?: readonly { readonly steps: string; readonly at: number }[];
@@ -153,7 +153,7 @@ export class Memory {
     };
   }
 
-  /** A pass over this cluster has begun, and has not found it deleted. */
+  /** A reconcile of this cluster has begun, and has not found it deleted. */
   knows(key: string): boolean {
     return this.#entries.has(key);
   }
@@ -273,7 +273,7 @@ export class Memory {
     entry.moved = { from, times: before?.from === from ? before.times + 1 : 1, at: o.now };
   }
 
-  /** Returns how many passes have executed the same steps: in a row, and in the last minute. */
+  /** Returns how many reconciles have executed the same steps: in a row, and in the last minute. */
   carriedOut(key: string, now: number, planned: readonly Step[]): { readonly inARow: number; readonly lately: number } {
     const entry = this.#entry(key);
     const steps = planned.map((step) => `${step.kind} ${targetOf(step)}`).join();

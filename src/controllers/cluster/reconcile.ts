@@ -1,4 +1,4 @@
-// One pass over one cluster: observe → plan → report → act. The operator writes the status before it acts, under the resourceVersion that it
+// One reconcile of one cluster: observe → plan → report → act. The operator writes the status before it acts, under the resourceVersion that it
 // has read. If two operators decide the same, one of them gets a Conflict and does not act.
 import type { EtcdCluster, EtcdClusterStatus } from '../../crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../crd/kinds.ts';
@@ -99,7 +99,7 @@ async function carryOut(
   throw new KubeError('Undone', `${message} Something else undoes this change each time`);
 }
 
-/** Executes the background act, if any. Resolves to the time until the next pass. Never zero: something else can undo the act each time. */
+/** Executes the background act, if any. Resolves to the time until the next reconcile. Never zero: something else can undo the act each time. */
 async function carryOutAside(
   ports: Ports,
   key: string,
@@ -122,7 +122,7 @@ async function carryOutAside(
 
 const asideAgainMs = 1_000;
 
-/** Executes the steps in order. A step that fails ends the pass, and the next observation decides again. */
+/** Executes the steps in order. A step that fails ends the reconcile, and the next observation decides again. */
 export async function actOnCluster(actors: Actors, o: Observed, steps: readonly Step[]): Promise<void> {
   for (const step of steps) {
     actors.mayWrite(clusterName(o).namespace);
@@ -161,7 +161,7 @@ async function observeToDecide(ports: Ports, key: string): Promise<Seen> {
   }
 }
 
-/** The cluster was deleted and created again between two passes. Timers and refusals of the deleted one have gone into this observation. */
+/** The cluster was deleted and created again between two reconciles. Timers and refusals of the deleted one have gone into this observation. */
 function isCreatedAgain(remembered: Observed | undefined, observation: Seen): boolean {
   const { last } = lastOf(observation);
   return remembered !== undefined && last !== undefined && clusterName(remembered).uid !== clusterName(last).uid;
@@ -176,7 +176,7 @@ async function observeAgainToAct(ports: Ports, key: string): Promise<Seen> {
   const { reads, ...remembered } = ports.memory.recall(key, ports.sources.now());
   const observeWith = (more: Partial<Remembered>) =>
     observeCluster(ports.sources, { namespace, name }, { ...remembered, ...more });
-  // The spread decompresses the Pods of an idle cluster, once for the whole pass.
+  // The spread decompresses the Pods of an idle cluster, once for the whole reconcile.
   let observation = await observeWith(reads === undefined ? {} : { reads: { ...reads } });
   if (reads !== undefined && stepsAfter(observation).length > 0) observation = await observeWith(lastOf(observation));
   return stepsAfter(observation).some(isFinal)
@@ -216,7 +216,7 @@ export function forget(ports: Ports, key: string): void {
 }
 
 /**
- *  Closes the connections to terminating or deleted Pods. gRPC would reconnect for ever, and another Pod can get the same address. An open connection also
+ * Closes the connections to terminating or deleted Pods. gRPC would reconnect for ever, and another Pod can get the same address. An open connection also
  * delays the end of etcd by 50 ms. If all members end together, that is enough for two of them to hand leadership to each other, and to wait 7 s.
  */
 function closeConnections({ sources }: Ports, addresses: readonly string[]): void {
@@ -248,7 +248,7 @@ interface Report {
 
 /**
  * Writes the status where it differs, and before every act: the write proves that no other operator has decided meanwhile. Else it throws a
- * Conflict, which ends the pass. Resolves to the written cluster.
+ * Conflict, which ends the reconcile. Resolves to the written cluster.
  */
 async function write(ports: Ports, key: string, report: Report): Promise<EtcdCluster | undefined> {
   const { cluster, status, decided } = report;
@@ -325,7 +325,7 @@ const quickMs = 250;
 const settledMs = 5_000;
 
 /**
- * The time until the next reconcile. The longer the same wait lasts, the rarer the observations. Changes in Kubernetes start a pass at once, through the
+ * The time until the next reconcile. The longer the same wait lasts, the rarer the observations. Changes in Kubernetes start a reconcile at once, through the
  * watches.
  */
 function nextPassMs({ observed }: Observation, decided: Plan): number {

@@ -6,20 +6,21 @@ export interface Resources {
   readonly limits?: Readonly<Record<string, string>>;
 }
 
+/** Requests and limits as one flat record, such as `{ 'limits.memory': '1Gi' }`. */
 export type Amounts = Readonly<Record<string, string>>;
 
 export const memoryLimit = 'limits.memory';
 
-/** Kubernetes resizes nothing else. */
+/** The only fields that Kubernetes resizes in place. */
 export const resizableFields: readonly string[] = ['requests.cpu', 'requests.memory', 'limits.cpu', memoryLimit];
 
-/** As in Kubernetes, a limit without a request is also the request. */
+/** Flattens requests and limits. As in Kubernetes, a limit without a request is also the request. */
 export function amountsOf({ requests, limits }: Resources): Amounts {
   const fields = (kind: string, all: Amounts = {}) => Object.entries(all).map(([name, is]) => [`${kind}.${name}`, is]);
   return Object.fromEntries([...fields('requests', { ...limits, ...requests }), ...fields('limits', limits)]);
 }
 
-/** Only CPU and memory. */
+/** Turns flat amounts back into requests and limits. Only CPU and memory. */
 export function resourcesOf(amounts: Amounts): Resources {
   const of = (kind: string) =>
     Object.fromEntries(
@@ -32,14 +33,14 @@ export function resourcesOf(amounts: Amounts): Resources {
   return Object.keys(limits).length === 0 ? { requests } : { requests, limits };
 }
 
-/** Another unit is no difference. */
+/** The fields whose quantities differ. Another unit is no difference. */
 export const differingFields = (a: Amounts, b: Amounts): readonly string[] =>
   Object.keys({ ...a, ...b }).filter((field) => parseQuantity(a[field] ?? '') !== parseQuantity(b[field] ?? ''));
 
 export const hasLimitBelowRequest = (amounts: Amounts): boolean =>
   ['cpu', 'memory'].some((name) => isBelow(amounts[`limits.${name}`], amounts[`requests.${name}`]));
 
-/** No limit is the highest one. */
+/** Whether the memory limit gets lower, or is set for the first time. */
 export const lowersMemoryLimit = (from: Amounts, to: Amounts): boolean =>
   to[memoryLimit] !== undefined && (from[memoryLimit] === undefined || isBelow(to[memoryLimit], from[memoryLimit]));
 

@@ -12,9 +12,10 @@ import { noTLS, tlsOptions, usesTLS, type PodTLS } from './tls.ts';
 /** The mount path of the volume. */
 export const volumePath = '/var/lib/etcd';
 
-/** Not the root of the volume: a new file system has a folder lost+found there, and etcd needs a folder without other files. */
+/** The data directory of etcd. Not the root of the volume: a new file system has a folder lost+found there, and etcd needs a folder without other files. */
 export const dataPath = `${volumePath}/data`;
 
+/** What the arguments of one member are derived from. */
 export interface MemberInput {
   readonly cluster: ClusterName;
   readonly spec: EtcdClusterSpec;
@@ -25,7 +26,7 @@ export interface MemberInput {
   readonly tls?: PodTLS | undefined;
 }
 
-/** `unsupported` names the settings of the spec that this version does not have. */
+/** The flags and variables of a member's etcd. `unsupported` names the settings of the spec that this version does not have. */
 export function memberArguments({
   cluster,
   spec,
@@ -77,7 +78,7 @@ function etcdOptions(spec: EtcdClusterSpec): EtcdOptions {
   });
 }
 
-/** The size of the database, in bytes, at which etcd stops accepting writes. */
+/** The backend quota: the size of the database, in bytes, at which etcd stops accepting writes. */
 export function quotaOf({ etcd, storage }: Pick<EtcdClusterSpec, 'etcd' | 'storage'>): number | undefined {
   const volume = wholeQuantity(storage.size);
   return bytes(etcd.backendQuota) ?? (volume === undefined ? undefined : quotaForVolume(volume));

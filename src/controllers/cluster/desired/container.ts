@@ -15,7 +15,7 @@ import { collectorVariables, collectorVolumes } from './tracing.ts';
 
 export const containerName = 'etcd';
 
-/** The path in the official images. They have no entrypoint. */
+/** The path of the etcd binary in the official images. They have no entrypoint. */
 export const etcdCommand = '/usr/local/bin/etcd';
 export const volumeName = 'data';
 
@@ -50,12 +50,13 @@ export function desiredContainer(input: ContainerInput): Raw<V1Container> {
   };
 }
 
+/** The volumes and mounts for TLS, and for the CA of the tracing collector. */
 export const secretVolumes = ({ cluster, spec, tls }: MemberInput): readonly Mounted[] => [
   ...tlsVolumes(cluster.name, tls),
   ...collectorVolumes(spec),
 ];
 
-/** With a digest the tag has no effect. So a member that runs another version than the spec must not get the digest. */
+/** The image of a member. With a digest the tag has no effect. So a member that runs another version than the spec must not get the digest. */
 export function desiredImage({ spec, settings, version }: Omit<ContainerInput, 'cluster' | 'member'>): string {
   const repository = spec.image.repository ?? settings.etcdImageRepository;
   const digest = hasDigest(spec, version) ? spec.image.digest : undefined;
@@ -66,8 +67,8 @@ export function desiredImage({ spec, settings, version }: Omit<ContainerInput, '
 const hasDigest = (spec: EtcdClusterSpec, version: string): boolean => (spec.version ?? version) === version;
 
 /**
- * Go respects these limits. Otherwise the container would be throttled or killed. The kubelet fills in the limits that the container has when
- * it starts, also those of a LimitRange or an autoscaler. Without a limit it fills in what the node has.
+ * GOMAXPROCS and GOMEMLIMIT, from the limits of the container. Go respects these limits. Otherwise the container would be throttled or killed. The kubelet
+ * fills in the limits that the container has when it starts, also those of a LimitRange or an autoscaler. Without a limit it fills in what the node has.
  */
 function runtimeVariables(spec: EtcdClusterSpec): Raw<V1EnvVar>[] {
   return [
@@ -77,10 +78,13 @@ function runtimeVariables(spec: EtcdClusterSpec): Raw<V1EnvVar>[] {
   ];
 }
 
-/** Go does not count all of its memory. With a million bytes for each mebibyte, a twentieth stays free. */
+/** The variable with the memory limit in MiB. Go does not count all of its memory. With a million bytes for each mebibyte, a twentieth stays free. */
 const mebibytes = 'MEMORY_LIMIT_MIB';
 
-/** Data in memory counts for the container, but not for Go. Kubernetes cannot subtract it, so this needs a limit in the spec. */
+/**
+ * GOMEMLIMIT for a member with its data in memory. Data in memory counts for the container, but not for Go. Kubernetes cannot subtract it, so this needs a
+ * limit in the spec.
+ */
 function heapBesideData({ storage: { medium, size }, resources: { limits } }: EtcdClusterSpec): string | undefined {
   const limit = wholeQuantity(limits?.['memory'] ?? '');
   if (medium !== 'Memory' || limit === undefined) return undefined;
@@ -118,21 +122,23 @@ const checkOf = (check: ProcessCheck): Raw<V1Probe> =>
 // The images of a Pod as the operator wrote them. Webhooks of others replace images when a Pod is created, for example by those of a mirror. So
 // the operator never compares the images in a live Pod with the spec.
 
+/** The annotation that records the image of each container, as the operator wrote it. */
 export const imagesNote = (containers: readonly Raw<V1Container>[]): Record<string, string> => ({
   [annotations.images]: containers.map(({ name, image = '' }) => `${name}=${image}`).join(','),
 });
 
-/** Undefined for containers that others added, and in Pods of older operators. */
+/** The image that the operator gave this container. Undefined for containers that others added, and in Pods of older operators. */
 export function writtenImage({ metadata }: Pod, container: string): string | undefined {
   const entries = metadata?.annotations?.[annotations.images]?.split(',') ?? [];
   return entries.find((entry) => entry.startsWith(`${container}=`))?.slice(container.length + 1);
 }
 
-/** The init containers too, in the order in which they run. */
+/** All containers of a Pod, init containers too, in the order in which they run. */
 export const containersOf = ({ spec }: Pod): readonly Raw<V1Container>[] => [
   ...(spec?.initContainers ?? []),
   ...(spec?.containers ?? []),
 ];
 
+/** Whether a webhook has replaced an image that the operator wrote. */
 export const hasReplacedImage = (pod: Pod): boolean =>
   containersOf(pod).some(({ name, image }) => ![image, undefined].includes(writtenImage(pod, name)));

@@ -62,7 +62,7 @@ export function desiredImagePod(input: ImagePodInput): Pod {
   });
 }
 
-/** Some platforms refuse a Pod with `nodeName`. */
+/** An affinity that pins the Pod to this node. Some platforms refuse a Pod with `nodeName`. */
 const onlyOn = (node: string): Raw<V1Affinity> => ({
   nodeAffinity: {
     requiredDuringSchedulingIgnoredDuringExecution: {
@@ -71,13 +71,19 @@ const onlyOn = (node: string): Raw<V1Affinity> => ({
   },
 });
 
-/** A member keeps running on a node that gets a cordon or a taint. Some policies refuse a toleration for all keys. */
+/**
+ * The same Pod, tolerating all NoSchedule taints. A member keeps running on a node that gets a cordon or a taint. Some policies refuse a toleration for
+ * all keys.
+ */
 export const pastTaints = ({ spec = { containers: [] }, ...pod }: Pod): Pod => ({
   ...pod,
   spec: { ...spec, tolerations: [...(spec.tolerations ?? []), { operator: 'Exists', effect: 'NoSchedule' }] },
 });
 
-/** The last resort. The required anti-affinity of a member can select the image Pod, and the scheduler then never puts it beside the member. */
+/**
+ * The same Pod, bound to the node without the scheduler. The last resort. The required anti-affinity of a member can select the image Pod, and the
+ * scheduler then never puts it beside the member.
+ */
 export const pastScheduler = ({ spec = { containers: [] }, ...pod }: Pod, nodeName: string): Pod => ({
   ...pod,
   spec: { ...spec, nodeName },
@@ -87,7 +93,7 @@ export const pastScheduler = ({ spec = { containers: [] }, ...pod }: Pod, nodeNa
 export const imagePodHash = (spec: EtcdClusterSpec, settings: Settings, versions: readonly string[]): string =>
   hashesOf(spec, settings, versions.at(-1) ?? '').pod + metadataHash(spec);
 
-/** Labels and annotations decide what other tools add to a Pod. Empty without any. */
+/** The hash of the labels and annotations in the spec, which decide what other tools add to a Pod. Empty without any. */
 const metadataHash = oncePerObject(({ inheritedMetadata, pod, backup }: EtcdClusterSpec): string => {
   const given = [inheritedMetadata, pod, backup?.agent].flatMap((each) => [each?.labels, each?.annotations]);
   return given.every((each) => each === undefined) ? '' : hash(given);
@@ -118,8 +124,8 @@ function zeros(amounts: Readonly<Record<string, string>> | undefined): Record<st
 }
 
 /**
- * Kubernetes allows probes only here, and policies require them only here. The container ends before the first probe. AppArmor annotations name
- * this container.
+ * The container for the last version, with the name and probes of a member's. Kubernetes allows probes only here, and policies require them only here. The
+ * container ends before the first probe. AppArmor annotations name this container.
  */
 function mainContainer(input: ImagePodInput, version: string): Raw<V1Container> {
   const { startupProbe, livenessProbe, readinessProbe } = desiredContainer({ ...input, version });
@@ -127,6 +133,7 @@ function mainContainer(input: ImagePodInput, version: string): Raw<V1Container> 
   return withoutUndefined({ ...versionContainer(input, version), ...probes, name: containerName });
 }
 
+/** A container that runs `etcd --version` from the image of this version. */
 function versionContainer(input: ImagePodInput, version: string): Raw<V1Container> {
   const made = desiredContainer({ ...input, version });
   const { image, imagePullPolicy, resources, securityContext, terminationMessagePolicy } = made;

@@ -4,6 +4,7 @@ import { labels } from '../../../crd/labels.ts';
 import { clientPort, peerPort } from '../../../etcd/arguments.ts';
 import { withoutUndefined } from '../../../values/without-undefined.ts';
 
+/** What the names and the metadata of a cluster's objects are derived from. */
 export interface ClusterName {
   readonly name: string;
   readonly namespace: string;
@@ -26,7 +27,7 @@ export const peersService = (cluster: string): string => `${cluster}-peers`;
 export const ticketName = (member: string): string => `${member}-ticket`;
 export const authNotesName = (cluster: string): string => `${cluster}-auth`;
 export const networkPolicyName = (cluster: string): string => `${cluster}-members`;
-/** Of the Service and the Secret. The Pod also has its number. */
+/** The name of the feeder's Service and Secret. Its Pod also has its number. */
 export const feederName = (cluster: string): string => `${cluster}-feeder`;
 export const imagePodName = (member: string): string => `${member}-image`;
 export const restorePodName = (member: string): string => `${member}-restore`;
@@ -49,7 +50,7 @@ export const memberHost = (cluster: ClusterName, member: string): string =>
 
 type Scheme = 'http:' | 'https:';
 
-/** Names the Service of the member: its address stays when the member gets a new Pod. */
+/** The peer URL of a member. It names the Service of the member, whose address stays when the member gets a new Pod. */
 export const peerURL = (cluster: ClusterName, member: string, scheme: Scheme = 'http:'): string =>
   `${scheme}//${member}.${cluster.namespace}.svc.${cluster.domain}:${String(peerPort)}`;
 
@@ -69,5 +70,5 @@ export function memberOfPeerURL(cluster: ClusterName, url: string): string | und
   return memberSuffix.test(suffix) && url === peerURL(cluster, member, scheme) ? member : undefined;
 }
 
-/** So the member `shop-eu-abcde` belongs to the cluster `shop-eu`, and not to `shop`. */
+/** The random suffix of a member's name. So the member `shop-eu-abcde` belongs to the cluster `shop-eu`, and not to `shop`. */
 const memberSuffix = /^[a-z0-9]{5}$/;

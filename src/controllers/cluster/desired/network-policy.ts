@@ -32,7 +32,7 @@ export interface PolicyInput {
 type Peer = Raw<V1NetworkPolicyPeer>;
 type Selector = Raw<V1LabelSelector>;
 
-/** The client library calls the field `from` by another name. */
+/** An ingress rule as the API has it. The client library calls the field `from` by another name. */
 export type IngressRule = Omit<Raw<V1NetworkPolicyIngressRule>, '_from'> & { from?: Peer[] };
 
 export function desiredNetworkPolicy(input: PolicyInput): NetworkPolicy {
@@ -62,7 +62,10 @@ export function lastNamespacesIn({ spec }: NetworkPolicy): readonly string[] {
   return rules.at(-1)?.from?.[0]?.namespaceSelector?.matchExpressions?.[0]?.values ?? [];
 }
 
-/** No rule without a source: Kubernetes reads an empty `from` as everybody. Single ports, because not each network plugin supports ranges. */
+/**
+ * An ingress rule from these peers to these ports. No rule without a source: Kubernetes reads an empty `from` as everybody. Single ports, because not each
+ * network plugin supports ranges.
+ */
 const allow = (from: Peer[], ports: readonly number[]): IngressRule[] =>
   from.length === 0 ? [] : [{ from, ports: ports.map((port) => ({ protocol: 'TCP', port })) }];
 
@@ -71,7 +74,7 @@ const managed = { [labels.managedBy]: 'etcd-operator' };
 /** Members, the feeder, and the Pods that restore data or check images. All other agents listen only on loopback. */
 const ownPods = ({ name }: ClusterName): Selector => ({ matchLabels: { ...managed, [labels.cluster]: name } });
 
-/** The Pods of EtcdSnapshots and EtcdOperations have no label of their cluster. */
+/** The app names by which agent Pods are selected. The Pods of EtcdSnapshots and EtcdOperations have no label of their cluster. */
 const agentApps = ['etcd-check', 'etcd-keys', 'etcd-snapshot'];
 
 const agentPeers = ({ name }: ClusterName): Peer[] => [
@@ -99,7 +102,7 @@ const oneOf = (key: string, values: readonly string[]): Selector => ({
   matchExpressions: [{ key, operator: 'In', values: [...values] }],
 });
 
-/** The API server drops empty lists and maps. With them, the stored policy would never equal the desired one. */
+/** A peer as the API server stores it. The API server drops empty lists and maps. With them, the stored policy would never equal the desired one. */
 const asStored = ({ podSelector, namespaceSelector, ipBlock }: PolicyPeer): Peer =>
   withoutUndefined<Peer>({
     podSelector: podSelector && storedSelector(podSelector),

@@ -60,7 +60,7 @@ export function desiredPod(input: PodInput): Pod {
 export const userFieldsOfPod = (cluster: ClusterName, { pod }: EtcdClusterSpec): UserFields =>
   withInherited(cluster, userFields(pod?.labels, pod?.annotations));
 
-/** For the Pods beside the members. */
+/** The settings for the agent Pods of a cluster. */
 export const agentSpecOf = ({ cluster, spec }: Pick<ContainerInput, 'cluster' | 'spec'>): AgentSpec => ({
   inheritedMetadata: cluster.inheritedMetadata,
   ...spec,
@@ -126,13 +126,13 @@ const nodeTrouble: readonly Raw<V1Toleration>[] = ['not-ready', 'unreachable'].m
 
 type Spread = Raw<V1TopologySpreadConstraint>;
 
-/** Adds a selector where the user gave none: such a constraint would have no effect. */
+/** The topology spread constraints of a member. Adds a selector where the user gave none: such a constraint would have no effect. */
 function spread(cluster: ClusterName, given: readonly Spread[] | undefined): Spread[] {
   const labelSelector = { matchLabels: memberSelector(cluster) };
   return (given ?? defaultSpread).map((constraint) => ({ labelSelector, ...constraint }));
 }
 
-/** Not required, so that a cluster also works with fewer nodes than members. */
+/** Spreads members over nodes and zones. Not required, so that a cluster also works with fewer nodes than members. */
 const defaultSpread: readonly Spread[] = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map(
   (topologyKey) => ({ maxSkew: 1, topologyKey, whenUnsatisfiable: 'ScheduleAnyway' }),
 );
@@ -146,6 +146,7 @@ export interface Hashes {
   readonly image: string;
 }
 
+/** The Pod hash and the image hash of a member with this spec and version. Memoized. */
 export const hashesOf = (spec: EtcdClusterSpec, settings: Settings, version: string, tls?: PodTLS): Hashes =>
   tls === undefined
     ? withoutTLS(settings)(spec, version)
@@ -175,17 +176,17 @@ function computed(spec: EtcdClusterSpec, settings: Settings, { version, tls }: S
   return { pod: hash({ ...withoutImages(made), ...ofTickets }), image: hash({ version, images }) };
 }
 
-/** A PVC keeps its class, and its size never shrinks. So a new member with another hash gets another PVC. */
+/** The hash of storage size and class. A PVC keeps its class, and its size never shrinks. So a new member with another hash gets another PVC. */
 export const storageHash = ({ storage: { size, storageClassName } }: EtcdClusterSpec): string =>
   hash({ ...amounts({ size }), storageClassName });
 
-/** This operator does not know how a Pod of an unknown version looks. */
+/** Empty hashes, for a version whose Pod this operator cannot build. */
 const unknown: Hashes = { pod: '', image: '' };
 
 /** The hashes are the same for all members. */
 const anyMember = { cluster: { namespace: '', name: '', uid: '', domain: '' }, member: '' };
 
-/** Another order of arguments and another unit of an amount are no change. */
+/** The Pod spec without images, in a canonical form. Another order of arguments and another unit of an amount are no change. */
 const withoutImages = (made: Raw<V1PodSpec>): object => ({
   ...made,
   containers: made.containers.map(normalized),

@@ -32,12 +32,13 @@ import { ownerReferences } from './user-fields.ts';
 /** The names of the containers that run one after another, in their order. */
 export const restoreSteps = ['fetch', 'copy', 'save', 'prepare', 'replay', 'restore', 'finish'] as const;
 
-/** The etcd that runs beside them: on the copy of an old member, or on the snapshot that a history is replayed into. */
+/** The name of the etcd sidecar, which runs on the cloned data of an old member, or on the snapshot that a history is replayed into. */
 export const copyContainer = 'etcd';
 
 /** The only container of a Pod that reads how far the data of an old member goes. */
 export const readingStep = 'read';
 
+/** Where a snapshot is stored, and the ServiceAccount that can read it. */
 export interface SnapshotLocation extends Pick<FetchTask, 'manifest' | 'cluster' | 'file'> {
   readonly destination: Destination;
   readonly serviceAccountName?: string;
@@ -53,7 +54,7 @@ interface OfSnapshot {
 interface OfSurvivor {
   /** The old member that has the data. */
   readonly survivor: string;
-  /** If the data stands for the newest moment of a history. */
+  /** If the data stands for the newest point in time of a history. */
   readonly restore?: Restore;
 }
 
@@ -71,19 +72,22 @@ interface Place {
 export type RestorePodInput = RestoringInput & Place & (OfSnapshot | OfSurvivor);
 
 /**
- * Each jump is larger than all earlier ones together. Otherwise a second restore of the same data has the revisions of the first one again, and
- * clients that watched in between miss changes.
+ * The revision jump after so many replacements of the data. Each jump is larger than all earlier ones together. Otherwise a second restore of the same
+ * data has the revisions of the first one again, and clients that watched in between miss changes.
  */
 const jumpAfter = (replaced = 0): number => usualJump * 2 ** replaced;
 
 export const desiredRestorePod = (input: RestorePodInput): Pod =>
   podOf(input, restorePodHash(input), { ...restorePodSpec(input), ...peerAlias(input) });
 
-/** In a restore in place, the Service of the member does not exist yet. The tool only compares the address, and never connects. */
+/**
+ * Resolves the peer host to loopback, for versions whose restore tool looks it up. In a restore in place, the Service of the member does not exist yet.
+ * The tool only compares the address, and never connects.
+ */
 const peerAlias = ({ version, peerURL }: RestorePodInput): Pick<Raw<V1PodSpec>, 'hostAliases'> =>
   resolvesPeerURL(version) ? { hostAliases: [{ ip: '127.0.0.1', hostnames: [new URL(peerURL).hostname] }] } : {};
 
-/** Several members are left: the one with the longest log has most. The volume is only read. */
+/** The Pod that reads the last raft log entry of a survivor. If several are left, the one with the longest log has most. The volume is only read. */
 export function desiredReadingPod(input: RestoringInput): Pod {
   const specWith = (program: Program): Raw<V1PodSpec> => ({
     ...placedAsMember(input),
@@ -92,6 +96,7 @@ export function desiredReadingPod(input: RestoringInput): Pod {
   return podOf(input, hash(specWith(noProgram)), specWith(input.program));
 }
 
+/** Wraps a Pod spec in the metadata and the agent settings that all restore Pods share. */
 export function podOf(input: RestoringInput, podHash: string, work: Raw<V1PodSpec>): Pod {
   const { cluster, member, program } = input;
   const metadata = {
@@ -106,8 +111,9 @@ export function podOf(input: RestoringInput, podHash: string, work: Raw<V1PodSpe
 }
 
 /**
- * A new version of the operator, or a newer snapshot of the schedule, does not start a long restore again. So what a new version adds to all such
- * Pods belongs in `agentPod`, which this hash does not cover. Nor does it cover the raft index, which grows while the old members serve.
+ * The hash of a restore Pod, without the agent program and the location of the snapshot. A new version of the operator, or a newer snapshot of the
+ * schedule, does not start a long restore again. So what a new version adds to all such Pods belongs in `agentPod`, which this hash does not cover. Nor
+ * does it cover the raft index, which grows while the old members serve.
  */
 export function restorePodHash(input: RestorePodInput): string {
   const stable = { ...input, program: noProgram, replacedIndex: undefined };
@@ -116,6 +122,7 @@ export function restorePodHash(input: RestorePodInput): string {
     : hash([stable.restore, restorePodSpec({ ...stable, location: noLocation })]);
 }
 
+/** Replaces the agent program in hashes, so that a new version of the operator does not change them. */
 export const noProgram: Program = { image: '', command: [], pullSecrets: [] };
 const noLocation: SnapshotLocation = { destination: { type: 'VolumeClaim' } };
 
@@ -137,7 +144,7 @@ function restorePodSpec(input: RestorePodInput): Raw<V1PodSpec> {
   });
 }
 
-/** What brings a snapshot to the volume. */
+/** The containers and volumes that bring a snapshot to the volume. */
 interface Source {
   readonly containers: readonly Raw<V1Container>[];
   readonly volumes: readonly Raw<V1Volume>[];
@@ -173,10 +180,11 @@ function targetOf({ target, time = '', revision }: Restore): Target | undefined 
   return target === 'Newest' ? { target } : undefined;
 }
 
+/** The replay of a history up to the recovery target. Undefined without a target. */
 function replayOf(input: RestoringInput & OfSnapshot): Replay | undefined {
   const { restore, terms } = input;
   const target = targetOf(restore);
-  // The newest snapshot of a schedule can be of a later etcd cluster than the moment.
+  // The newest snapshot of a schedule can be of a later etcd cluster than the recovery target.
   const scope = restore.source === 'Schedule' ? ({ ofAnyCluster: true } as const) : {};
   return target && { ...target, copy: copyOf(input), ...scope, ...terms };
 }
@@ -200,10 +208,14 @@ function replayContainers(
 
 const hasCopy = (input: RestorePodInput): boolean => 'survivor' in input || targetOf(input.restore) !== undefined;
 
-/** With client certificates, the operator is the user root of etcd. Without them, the first member asks for one until the operator has a password. */
+/**
+ * Whether the operator can get into restored data that has authentication on. With client certificates, the operator is the user root of etcd. Without
+ * them, the first member asks for one until the operator has a password.
+ */
 const knowsOperator = (spec: EtcdClusterSpec): boolean =>
   wantedTLS(spec).client !== 'Off' && (spec.tls?.client.requireCertificate === true || spec.auth?.enabled === true);
 
+/** The container in which etcd's own tool makes the data directory from the snapshot. */
 function toolContainer(input: RestorePodInput): Raw<V1Container> {
   const { member, version, token, peerURL } = input;
   const jump = input.restore?.revisionJump;
@@ -217,11 +229,11 @@ function toolContainer(input: RestorePodInput): Raw<V1Container> {
   });
   const container = etcdContainerOf(input, 'restore', command);
   if (!hasCopy(input)) return container;
-  // The etcd of the copy still runs beside it. Together they must find room where a member does.
+  // The etcd sidecar still runs beside it. Together they must find room where a member does.
   return { ...container, resources: { ...container.resources, requests: { cpu: '0', memory: '0' } } };
 }
 
-/** For policies that refuse requests of zero: the tool asks for what the etcd of the copy does. Undefined if the Pod has no copy. */
+/** The same Pod for policies that refuse requests of zero: the restore tool requests what the etcd sidecar does. Undefined without a sidecar. */
 export function withFullRequests(pod: Pod): Pod | undefined {
   const { initContainers: all = [], containers = [] } = pod.spec ?? {};
   const { resources } = all.find(({ name }) => name === copyContainer) ?? {};
@@ -230,6 +242,7 @@ export function withFullRequests(pod: Pod): Pod | undefined {
   return { ...pod, spec: { ...pod.spec, initContainers, containers } };
 }
 
+/** The last container: an agent that puts the restored data directory in its place. */
 function finishContainer(input: RestorePodInput): Raw<V1Container> {
   const volume = { folder: folderOf(input), dataDir: dataPath };
   const auth = input.needsAuth === true ? 'Require' : (input.restore?.auth ?? 'Keep');
@@ -251,6 +264,7 @@ export interface RestoringInput extends ContainerInput {
 /** The volume of the member that gets the data. */
 export const data: V1VolumeMount = { name: volumeName, mountPath: volumePath };
 
+/** The working folder of this restore, on the volume of the member. */
 export const folderOf = ({ token }: Pick<RestoringInput, 'token'>): string => `${volumePath}/restore-${token}`;
 
 export const agentOf = (
@@ -281,7 +295,7 @@ export function etcdContainerOf(
   });
 }
 
-/** With this policy, the next container does not wait for the end of this one. */
+/** etcd as a native sidecar: with this restart policy, the next container does not wait for it to end. */
 const etcdBeside = (input: RestoringInput, command: Omit<RestoreCommand, 'program'>): Raw<V1Container> => ({
   ...etcdContainerOf(input, copyContainer, { program: 'etcd', ...command }),
   restartPolicy: 'Always',
@@ -295,12 +309,13 @@ const survivorData = dataPath.replace(volumePath, survivorFolder);
 
 const survivorMount: Raw<V1VolumeMount> = { name: 'survivor', mountPath: survivorFolder, readOnly: true };
 
-/** Not read-only for the node: a file system that was not unmounted cannot be mounted then. */
+/** The PVC of the old member. Not read-only for the node: a file system that was not unmounted cannot be mounted then. */
 const survivorVolume = (member: string): Raw<V1Volume> => ({
   name: survivorMount.name,
   persistentVolumeClaim: { claimName: member },
 });
 
+/** The folder that the etcd sidecar runs on. */
 const copyOf = ({ token }: Pick<RestoringInput, 'token'>): string => `${volumePath}/copy-${token}`;
 
 function survivorContainers(input: RestoringInput): readonly Raw<V1Container>[] {

@@ -25,7 +25,7 @@ export function userFieldsOfService(cluster: ClusterName, service: EtcdClusterSp
   return withInherited(cluster, userFields(own, notes, withoutUndefined(fields)));
 }
 
-/** Selects only voters: a learner refuses almost all requests. */
+/** The Service for clients. Selects only voters: a learner refuses almost all requests. */
 export function desiredClientService(cluster: ClusterName, service: EtcdClusterSpec['service']): Service {
   const voter: Role = 'voter';
   const given = userFieldsOfService(cluster, service);
@@ -42,7 +42,7 @@ export function desiredClientService(cluster: ClusterName, service: EtcdClusterS
   };
 }
 
-/** Also has members that are not ready, so that people and tools can ask them. */
+/** The headless Service that gives members their DNS names. It also has members that are not ready, so that people and tools can query them. */
 export function desiredPeersService(cluster: ClusterName): Service {
   return {
     apiVersion: 'v1',

@@ -60,7 +60,7 @@ export function isVoided({ cluster, member }: TicketOf, ticket: Pick<ConfigMap, 
   return Object.values(ticketKeys).every((key) => ticket.data?.[key] === data?.[key]);
 }
 
-/** etcd does not need this token. The word explains the ticket to people. */
+/** The cluster token in a voided ticket. etcd does not need it: the word explains the ticket to people. */
 const voidedToken = 'voided';
 
 function configMap(cluster: ClusterName, member: string, ticket: Ticket): ConfigMap {

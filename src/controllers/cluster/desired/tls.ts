@@ -26,7 +26,7 @@ export const noTLS: MemberTLS = { peer: 'Off', client: 'Off' };
 
 export const usesTLS = ({ peer, client }: MemberTLS): boolean => peer !== 'Off' || client !== 'Off';
 
-/** What the spec asks for in the end. */
+/** The TLS modes that the spec asks for, after all intermediate steps. */
 export const wantedTLS = ({ tls }: Pick<EtcdClusterSpec, 'tls'>): MemberTLS => ({
   peer: tls?.peer.mode === 'Require' ? 'On' : 'Off',
   client: tls === undefined || tls.client.mode === 'Disabled' ? 'Off' : tls.client.mode,
@@ -46,9 +46,10 @@ export const notedTLS = ({
   client: clientModes.find((mode) => mode === clientTLS) ?? 'Off',
 });
 
+/** The fields of a latch that record these TLS modes. */
 export const latchOfTLS = ({ peer, client }: MemberTLS) => ({ peerTLS: peer, clientTLS: client });
 
-/** A CA that the member does not need is no reason for a restart. */
+/** The hash of the CAs that a member uses. A CA that the member does not need is no reason for a restart. */
 export const trustHash = (tls: MemberTLS, authorities: Authorities): string => hash(used(tls, authorities));
 
 const used = ({ peer, client }: MemberTLS, authorities: Authorities) => [
@@ -56,7 +57,7 @@ const used = ({ peer, client }: MemberTLS, authorities: Authorities) => [
   client === 'Off' ? '' : authorities.client,
 ];
 
-/** Undefined for a Pod without TLS. */
+/** The TLS modes and the trust hash, from the annotations of a Pod. Undefined for a Pod without TLS. */
 export function tlsOfPod(notes: Notes = {}): PodTLS | undefined {
   const { [annotations.peerTLS]: peerTLS = '', [annotations.clientTLS]: clientTLS = '' } = notes;
   const tls = notedTLS({ peerTLS, clientTLS });
@@ -64,7 +65,7 @@ export function tlsOfPod(notes: Notes = {}): PodTLS | undefined {
   return usesTLS(tls) ? { ...tls, trust: trustHash(tls, { peer, client }) } : undefined;
 }
 
-/** The notes about this on a Pod. */
+/** The annotations of a Pod with its TLS modes and its trusted CAs. */
 export function tlsNotes(tls: MemberTLS, authorities: Authorities): Record<string, string> {
   const [peer, client] = used(tls, authorities);
   return {
@@ -75,7 +76,10 @@ export function tlsNotes(tls: MemberTLS, authorities: Authorities): Record<strin
   };
 }
 
-/** The Secret that the operator needs for a member with https, and a name that every certificate has. So a mistake shows at the first member, while clients still have http. */
+/**
+ * The Secret that the operator needs for a member with https, and a server name that every certificate has. So a mistake shows at the first member, while
+ * clients still have http.
+ */
 export const identityOf = (
   { namespace, name }: ClusterName,
   tls: MemberTLS | undefined,
@@ -100,11 +104,11 @@ export const tlsOptions = (cluster: ClusterName, { tls }: EtcdClusterSpec, used:
   cipherSuites: tls?.cipherSuites,
 });
 
-/** The name that all members show each other. */
+/** The DNS name that all members present to each other in their peer certificates. */
 export const peerIdentity = ({ name, namespace, domain }: ClusterName): string =>
   `${peersService(name)}.${namespace}.svc.${domain}`;
 
-/** So `etcdctl` needs no arguments in the container of a member. Members accept only clients of the cluster's own CA. */
+/** Variables with which `etcdctl` needs no arguments in the container of a member. Members accept only clients of the cluster's own CA. */
 export function etcdctlVariables(tls: MemberTLS | undefined): Raw<V1EnvVar>[] {
   if (tls === undefined || tls.client === 'Off') return [];
   return [
@@ -154,12 +158,13 @@ export function withTrialSecret(volume: Raw<V1Volume>, cluster: string, member: 
   return { name: volume.name, projected: { defaultMode: 0o440, sources } };
 }
 
+/** A downward API file with the CAs in this annotation. */
 const authoritiesFile = (path: string, annotation: string) => ({
   path,
   fieldRef: { fieldPath: `metadata.annotations['${annotation}']` },
 });
 
-/** A whole folder: the kubelet never renews a single file that is mounted. */
+/** Mounts a Secret as a whole folder: the kubelet never renews a single file that is mounted. */
 const secret = (name: string, secretName: string, mountPath: string, options = {}): Mounted => ({
   volume: { name, secret: { secretName, defaultMode: 0o440, ...options } },
   mount: { name, mountPath, readOnly: true },

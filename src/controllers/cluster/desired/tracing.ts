@@ -17,7 +17,7 @@ export function tracingOfTicket({ cluster, spec, member, version }: MemberInput)
     : tracingVariables(version, { ...tracing, service: cluster.name, instance: member });
 }
 
-/** Optional: traces are not worth a member that cannot start. The status warns of a missing CA. */
+/** The volume with the CA of the tracing collector. Optional: traces are not worth a member that cannot start. The status warns of a missing CA. */
 export function collectorVolumes({ etcd }: EtcdClusterSpec): readonly Mounted[] {
   const secretName = etcd.tracing?.caSecret;
   if (secretName === undefined) return [];

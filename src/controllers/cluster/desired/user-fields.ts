@@ -13,6 +13,7 @@ import type { ClusterName } from './names.ts';
 
 type Names = Readonly<Record<string, string>>;
 
+/** The labels, annotations and optional fields that the spec sets on an object. */
 export interface UserFields {
   readonly labels: Names;
   readonly annotations: Names;
@@ -23,7 +24,10 @@ export interface UserFields {
 /** Names that the spec set earlier, and no longer sets. */
 export type RemovedFields = Readonly<Record<keyof UserFields, readonly string[]>>;
 
-/** Without reserved names: the operator finds its objects by those labels, and admission does not stop every mistake. */
+/**
+ * The given labels, annotations and fields without reserved names: the operator finds its objects by those labels, and admission does not stop every
+ * mistake.
+ */
 export const userFields = (labels: Names = {}, notes: Names = {}, fields: UserFields['fields'] = {}): UserFields => ({
   labels: pick(labels, (name) => !isReservedLabel(name)),
   annotations: pick(notes, (name) => !isReservedAnnotation(name)),
@@ -36,7 +40,7 @@ export function withInherited({ inheritedMetadata = {} }: ClusterName, own: User
   return { ...own, labels: { ...labels, ...own.labels }, annotations: { ...notes, ...own.annotations } };
 }
 
-/** The annotation with the names. Empty if the spec sets nothing. */
+/** The annotation that lists the names of the fields that the spec sets. Empty if it sets nothing. */
 export function fieldNamesNote(given: UserFields): Record<string, string> {
   const names = kinds.flatMap((kind) =>
     Object.keys(given[kind])
@@ -54,7 +58,7 @@ export const fieldNamesOn = ({ metadata }: KubeObject): string | undefined =>
 export const isAsDesired = (live: KubeObject, desired: KubeObject): boolean =>
   fieldNamesOn(live) === fieldNamesOn(desired) && matchesDesired(live, desired);
 
-/** `note`: the annotation of the live object. */
+/** The fields that the spec set earlier, and no longer sets. `note`: the annotation of the live object. */
 export function removedFields(note: string | undefined, given: UserFields): RemovedFields {
   const before = (note ?? '').split(',');
   const removed = (kind: keyof UserFields) =>
@@ -92,7 +96,7 @@ const nothing: RemovedFields = { labels: [], annotations: [], fields: [] };
 
 const nulls = (names: readonly string[]): Record<string, null> => Object.fromEntries(names.map((name) => [name, null]));
 
-/** Of a Service. People can edit the annotation, and it must not remove any other field. */
+/** The only fields of a Service that a patch removes. People can edit the annotation, and it must not remove any other field. */
 const optionalFields = [
   'loadBalancerClass',
   'loadBalancerSourceRanges',
@@ -108,7 +112,7 @@ const pick = (all: Names, isFree: (name: string) => boolean): Names =>
 
 // The metadata that all objects of the operator have, except PVCs.
 
-/** Kubernetes deletes the object together with the EtcdCluster. PVCs must not have this. */
+/** The owner reference to the EtcdCluster. Kubernetes deletes the object together with the EtcdCluster. PVCs must not have this. */
 export const ownerReferences = (cluster: ClusterName): NonNullable<ObjectMeta['ownerReferences']> => [
   {
     apiVersion,
@@ -120,7 +124,7 @@ export const ownerReferences = (cluster: ClusterName): NonNullable<ObjectMeta['o
   },
 ];
 
-/** `given`: labels and annotations from the spec. By default those that all objects get. */
+/** The metadata of an object that the cluster owns. `given`: labels and annotations from the spec. By default those that all objects get. */
 export function ownedMetadata(
   cluster: ClusterName,
   name: string,
@@ -172,9 +176,10 @@ function listMatches(live: readonly unknown[], desired: readonly unknown[], path
   });
 }
 
+/** The fields that identify an item of a list, in order of preference. */
 const listKeys = ['name', 'port', 'type', 'conditionType', 'topologyKey'];
 
-/** The API server changes how quantities are written: `1024Mi` becomes `1Gi`. */
+/** Whether two values of a quantity field are equal. The API server changes how quantities are written: `1024Mi` becomes `1Gi`. */
 function sameAmount(live: unknown, desired: unknown, path: Path): boolean {
   if (!path.some((key) => quantityFields.includes(key)) || !isAmount(live) || !isAmount(desired)) return false;
   const amount = parseQuantity(desired);

@@ -1,4 +1,4 @@
-// One observation of a cluster: all reads of a pass. An error of etcd is part of the observation. An error of Kubernetes ends the pass.
+// One observation of a cluster: all reads of a reconcile. An error of etcd is part of the observation. An error of Kubernetes ends the reconcile.
 import { randomBytes } from 'node:crypto';
 import type { Feeders } from '../../../agent/protocol/ask-feeder.ts';
 import type { EtcdCluster } from '../../../crd/schema/etcdcluster.ts';

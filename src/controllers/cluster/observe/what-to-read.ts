@@ -161,7 +161,10 @@ export function podsToFind(cluster: ClusterName, reads: KubeReads, etcd: EtcdRea
   );
 }
 
-/** Services that are not in the list. They are deleted, have lost their labels, or belong to others. Before its turn, only a cluster of size 0 gets any. */
+/**
+ * Services that are not in the list. They are deleted, have lost their labels, or belong to others. Without a creation slot, only a cluster of size 0 gets
+ * any.
+ */
 export function servicesToFind(
   cluster: ClusterName,
   reads: KubeReads,

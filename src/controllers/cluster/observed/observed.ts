@@ -61,7 +61,10 @@ export interface Observed {
   readonly nodes: Readonly<Record<string, NodeFacts>>;
   /** The StorageClasses of PVCs that are too small, by name. Empty where the operator is not allowed to read StorageClasses. */
   readonly classes?: Readonly<Record<string, ClassFacts>>;
-  /** Whether an admission policy refuses to delete the cluster. Absent where the spec does not ask for it. `unknown`: the operator is not allowed to read policies. */
+  /**
+   * Whether an admission policy refuses to delete the cluster. Absent where the spec does not ask for it. `unknown`: the operator is not allowed to read
+   * policies.
+   */
   readonly protection?: 'enforced' | 'absent' | 'unknown';
   /** The namespace is being deleted. The operator reads that only while something goes away, is refused or is stalled. */
   readonly isNamespaceEnding?: true;

@@ -41,7 +41,7 @@ export class Precedence {
   readonly #ready = new Map<string, Set<string>>();
   readonly #isStuck: (key: string) => boolean;
 
-  /** `isStuck`: the creation of the cluster makes no progress. Its passes can be slow, for example with a webhook that does not answer. */
+  /** `isStuck`: the creation of the cluster makes no progress. Its reconciles can be slow, for example with a webhook that does not answer. */
   constructor(isStuck: (key: string) => boolean) {
     this.#isStuck = isStuck;
   }

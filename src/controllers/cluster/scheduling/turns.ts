@@ -13,7 +13,7 @@ const patienceMs = 15_000;
 /** The longest that a creation holds a slot. Covers one whose plans loop, or that the operator cannot observe. */
 const longestTurnMs = 60_000;
 
-/** Debounces watch events of a creation. While others wait, one pass for all that Kubernetes has done in this time, instead of one for each change. */
+/** Debounces watch events of a creation. While others wait, one reconcile for all that Kubernetes has done in this time, instead of one for each change. */
 const gatherMs = 1_000;
 
 /** Plan reasons after which a creation only waits for Kubernetes and the members. */
@@ -44,7 +44,7 @@ export class Turns {
   /** Clusters under repair, and until when each one counts as such. */
   readonly #repairs = new Map<string, number>();
 
-  /** `now`: milliseconds since the epoch. `onTurn`: a cluster that has waited needs a pass. */
+  /** `now`: milliseconds since the epoch. `onTurn`: a cluster that has waited needs a reconcile. */
   constructor(now: () => number, onTurn: (key: string) => void) {
     this.#now = now;
     this.#onTurn = onTurn;
@@ -96,7 +96,7 @@ export class Turns {
     return this.#waiting.size > 0 && this.#running.has(key);
   }
 
-  /** How long the pass after a change waits for more changes. */
+  /** How long the reconcile after a change waits for more changes. */
   gatherMs(key: string): number {
     return this.#waiting.size > 0 && this.#running.get(key)?.isUpToOthers === true ? gatherMs : 0;
   }

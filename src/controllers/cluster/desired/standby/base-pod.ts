@@ -1,4 +1,4 @@
-// The Pod that gives a member of a copy its first data: the base, which is one snapshot of the source for all members. Pure.
+// The Pod that gives a member of a standby its first data: the base, which is one snapshot of the source for all members. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import type { FetchBaseTask } from '../../../../agent/protocol/feed-task.ts';
 import { restoreCommand, type RestoredMember } from '../../../../etcd/restore.ts';
@@ -35,7 +35,7 @@ function specOf(input: BasePodInput): Raw<V1PodSpec> {
   const volume = { folder: folderOf(input), dataDir: dataPath };
   const accepted = { version, quota: quotaOf(spec) ?? 0, acceptsAuth };
   const task: FetchBaseTask = { kind: 'FetchBase', host: feederHost(cluster), base, ...volume, ...accepted };
-  // Members of different bases are strangers. No jump: clients go on with the revisions of the source.
+  // Members of different bases get different cluster tokens. No revision jump: clients go on with the revisions of the source.
   const token = `${input.token}-${base}`;
   const command = restoreCommand({ version, name, peerURL, voters, token, folder: volume.folder, revisionJump: 0 });
   return {

@@ -1,4 +1,4 @@
-// The feeder of a copy: its Pod, and the Service at which members and restore Pods find it. Pure.
+// The feeder (replication agent) of a standby: its Pod, and the Service at which members and restore Pods find it. Pure.
 import type { V1PodSpec } from '@kubernetes/client-node';
 import { feederFolders, feederPort, sourcePasswordFile, type FeedTask } from '../../../../agent/protocol/feed-task.ts';
 import { agentContainer, memberFolder } from '../../../../agent/protocol/task.ts';
@@ -28,7 +28,7 @@ export interface FeederInput {
   readonly secretUID: string;
 }
 
-/** Without the UID of the cluster: no other Service and no PodDisruptionBudget selects such a Pod. */
+/** The labels of a feeder. Without the UID of the cluster: no other Service and no PodDisruptionBudget selects such a Pod. */
 export const feederLabels = ({ name }: ClusterName): Record<string, string> => ({
   [labels.name]: 'etcd-feeder',
   [labels.managedBy]: 'etcd-operator',
@@ -36,7 +36,10 @@ export const feederLabels = ({ name }: ClusterName): Record<string, string> => (
   [labels.feeds]: name,
 });
 
-/** The name has the number, because a Pod on a dead node keeps its name. No container restarts, so no two processes have the same number. */
+/**
+ * The variants of the feeder Pod. The name has the number, because a Pod on a dead node keeps its name. No container restarts, so no two processes have
+ * the same number.
+ */
 export function feederPods(input: FeederInput): PodVariants {
   const { cluster, spec, endpoints, program, number, secretUID } = input;
   const work = workOf(input);
@@ -57,7 +60,7 @@ const sourceOf = ({ urls, username, passwordSecret, tlsSecret }: Endpoints): Fee
   ...(tlsSecret === undefined ? {} : { hasTLS: true }),
 });
 
-/** The names by which clients of the old Services can know the source. Only a certificate has names. */
+/** The names by which clients of the source's Services can know the source. Only a certificate has names. */
 function clientNames({ cluster: { namespace, domain }, spec, endpoints }: FeederInput): readonly string[] {
   if (!endpoints.urls.some((url) => url.startsWith('https:'))) return [];
   const ends = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.${domain}`];
@@ -84,10 +87,11 @@ function workOf(input: FeederInput): Raw<V1PodSpec> {
   };
 }
 
+/** The volume and mount of the Secret with the key of the feeder. */
 export const feederKey = ({ name }: ClusterName): readonly Mounted[] =>
   secret('feeder', feederName(name), feederFolders.key, false);
 
-/** Only this key: the Secret of another chart has more. */
+/** Mounts the password of the source. Only this key: the Secret of another chart has more. */
 const passwordOf = ({ passwordSecret: { name, key } = { name: '', key: '' } }: Endpoints): readonly Mounted[] =>
   secret('source-password', name === '' ? undefined : name, feederFolders.password).map(({ volume, mount }) => ({
     volume: { ...volume, secret: { ...volume.secret, items: [{ key, path: sourcePasswordFile }] } },
@@ -97,19 +101,19 @@ const passwordOf = ({ passwordSecret: { name, key } = { name: '', key: '' } }: E
 export const feederHost = ({ name, namespace, domain }: ClusterName): string =>
   `${feederName(name)}.${namespace}.svc.${domain}`;
 
-/** Equal URLs would give the votes equal IDs. */
+/** One port for each vote that the feeder holds in the standby's raft group. Equal URLs would give the votes equal IDs. */
 export const votePorts = Array.from({ length: Math.max(...sizes) }, (_, i) => ({
   name: `feeder-${String(i + 1)}`,
   port: feederPort + i + 1,
 }));
 
-/** As many as the copy has members. So the members alone are no quorum: they elect no leader, and accept no write. */
+/** The voters that the feeder stands for, as many as the standby has members. So the members alone are no quorum: they elect no leader, and accept no write. */
 export const votesOf = (cluster: ClusterName, tls: MemberTLS, members: number) =>
   votePorts
     .slice(0, members)
     .map(({ name, port }) => ({ name, peerURL: `${peerScheme(tls)}//${feederHost(cluster)}:${String(port)}` }));
 
-/** Selects one number, so the members never talk to two feeders. The Pod of an agent is never ready. */
+/** The Service of the feeder. Selects one number, so the members never talk to two feeders. The Pod of an agent is never ready. */
 export const desiredFeederService = (cluster: ClusterName, number: number): Service => ({
   apiVersion: 'v1',
   kind: 'Service',

@@ -41,7 +41,7 @@ export interface FeederPod {
   /** Absent unless the feeder runs. `since`: milliseconds since the epoch. */
   readonly running?: { readonly ip: string; readonly since: number };
   readonly wait?: Wait;
-  /** Why the feeder has ended, in the words of Kubernetes. */
+  /** Why the feeder has ended, as Kubernetes reports it. */
   readonly end?: string;
 }
 
