@@ -46,7 +46,8 @@ Examples
 Runs \`npm run check\`. The contract tests follow, with real etcd and a real kube-apiserver, also
 of the oldest version. Last are the end-to-end tests, on a local three-node Kubernetes.
 Contract and end-to-end tests have a level: core (one for each capability) or full.
-The command asks for and builds only what the chosen tests need.
+The command asks for and builds only what the chosen tests need. Without root, Linux or Go, it runs
+what it can, and ends by naming what it has skipped. With CI=true, that is a failure.
 After a failure, test/e2e/diagnostics/ has observations, Events and logs.
 With --existing, the command skips tests that need the nodes themselves, and lists them.
 

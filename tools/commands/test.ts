@@ -1,10 +1,10 @@
 // The program behind `npm test`: check, contract tests, end-to-end tests; every stage, also after one that failed.
 import { ensurePrograms } from '../build/binaries.ts';
-import { checkout } from '../build/catalog.mjs';
+import { buildNames, checkout } from '../build/catalog.mjs';
 import { hasPrebuilt } from '../build/conda.mjs';
 import { availableKubernetes, chosenKubernetes, minorOf } from '../build/kubernetes.mjs';
-import { kubernetesRecipe, recipeOf } from '../build/recipe.mjs';
-import { checkMachine } from '../preflight/machine.mjs';
+import { kubernetesRecipe, needsGo, recipeOf } from '../build/recipe.mjs';
+import { checkMachine, machineCapabilities } from '../preflight/machine.mjs';
 import { orRefuse } from '../preflight/refusal.mjs';
 import { checkSteps } from '../testing/check.ts';
 import { choose, otherKubernetes, type Choice } from '../testing/choice.ts';
@@ -13,6 +13,7 @@ import { runE2e } from '../testing/e2e.ts';
 import { runMutants } from '../testing/mutants.ts';
 import { parseTestOptions, type TestOptions } from '../testing/options.ts';
 import { runJest } from '../testing/programs.ts';
+import { formatSkipped, type Capabilities, type SkippedTest } from '../testing/requirements.ts';
 import { runSteps, type Step, type Steps } from '../testing/stage.ts';
 import { lastLine } from '../testing/tally.ts';
 
@@ -22,16 +23,30 @@ process.stdout.on('error', () => undefined);
 const options = understood(process.argv.slice(2));
 // As in `npm run check`.
 if (options.all !== true && options.only === undefined) process.env['WORLDS'] ??= 'few';
-const total = await runSteps(await orRefuse(() => prepare(options)), tell);
-if (total.passed + total.failed === 0) console.error(`no test has "${options.only}" in its file or name`);
+const { steps: chosenSteps, skipped } = await orRefuse(() => prepare(options));
+const ran = await runSteps(chosenSteps, tell);
+formatSkipped(skipped).forEach(tell);
+// CI must not pass with fewer tests.
+const total = { ...ran, failed: ran.failed + (process.env['CI'] === 'true' ? skipped.length : 0) };
+if (total.passed + total.failed === 0)
+  console.error(`no test that can run here has "${options.only}" in its file or name`);
 tell(lastLine(total));
 process.exitCode = total.failed > 0 || total.passed === 0 ? 1 : 0;
 
+function capabilities(): Capabilities {
+  const compiled = buildNames.filter((name) => needsGo(recipeOf(name)));
+  return { ...machineCapabilities(), micromamba: hasPrebuilt(), compiled };
+}
+
 /** Gets what the chosen tests need, before any of them waits with a deadline. */
-async function prepare(options: TestOptions): Promise<Steps> {
-  const choice = choose(options, await contractTests());
+async function prepare(options: TestOptions): Promise<{ steps: Steps; skipped: readonly SkippedTest[] }> {
+  const machine = capabilities();
+  const choice = choose(options, await contractTests(), machine);
   const wanted = choice.repeated.length === 0 ? [] : otherKubernetes(options, chosenKubernetes());
-  const others = wanted.filter((version) => availableKubernetes(hasPrebuilt()).includes(version));
+  const available = availableKubernetes(machine.micromamba).filter(
+    (one) => machine.go || !needsGo(kubernetesRecipe(one)),
+  );
+  const others = wanted.filter((version) => available.includes(version));
   const recipes = [...choice.builds.map((name) => recipeOf(name)), ...others.map(kubernetesRecipe)];
   const kubectl = options.existing !== undefined && choice.scenarios.length > 0;
   const installDebianPackages = checkMachine({ localCluster: choice.localCluster, kubectl, recipes }, 'test');
@@ -40,9 +55,13 @@ async function prepare(options: TestOptions): Promise<Steps> {
   // A scenario that lacks something fails later by itself, and all other tests still run.
   for (const scenario of choice.scenarios) await scenario.prepare?.(tell).catch((error) => tell(String(error)));
   for (const name of choice.notRun) tell(`not run: ${name} (needs the nodes of a local cluster)`);
-  for (const version of wanted.filter((one) => !others.includes(one)))
-    tell(`not run: contract tests with Kubernetes ${version} (it comes from micromamba, on Linux with x86-64)`);
-  return steps(options, choice, others);
+  const skippedVersions = wanted
+    .filter((version) => !others.includes(version))
+    .map((version) => ({
+      name: `contract tests with Kubernetes ${version}`,
+      reason: machine.micromamba ? 'needs Go' : 'needs micromamba, on x86-64',
+    }));
+  return { steps: steps(options, choice, others), skipped: [...choice.skipped, ...skippedVersions] };
 }
 
 function steps(options: TestOptions, choice: Choice, others: readonly string[]): Steps {
@@ -53,7 +72,7 @@ function steps(options: TestOptions, choice: Choice, others: readonly string[]):
   const [oldest, ...newer] = others;
   const e2e: Step = { name: 'e2e', run: () => runE2e(options, choice, tell) };
   const rest: Steps = [
-    [...(oldest === undefined ? [] : [repeat(oldest, 1)]), ...(choice.scenarios.length > 0 ? [e2e] : [])],
+    [...(oldest === undefined ? [] : repeat(oldest, 1)), ...(choice.scenarios.length > 0 ? [e2e] : [])],
     ...newer.map((version) => repeat(version, 3)),
   ];
   if (only !== undefined) {
@@ -67,11 +86,13 @@ function steps(options: TestOptions, choice: Choice, others: readonly string[]):
     contract('contract', without, 3),
     contract(`on ${minorOf(chosenKubernetes())}`, choice.ofKubernetes, 3),
   ];
-  return [...checkSteps(false), ...(all === true ? [mutants] : []), contracts, ...rest];
+  return [...checkSteps(false), ...(all === true ? [mutants] : []), contracts.flat(), ...rest];
 }
 
-function contract(name: string, files: readonly string[], workers: number, env: NodeJS.ProcessEnv = {}): Step {
-  return { name, run: () => runJest(files, [`--maxWorkers=${workers}`, '--runTestsByPath'], env) };
+/** No step without files: Jest would then run all tests. */
+function contract(name: string, files: readonly string[], workers: number, env: NodeJS.ProcessEnv = {}): Step[] {
+  const run = () => runJest(files, [`--maxWorkers=${workers}`, '--runTestsByPath'], env);
+  return files.length === 0 ? [] : [{ name, run }];
 }
 
 /** Of the whole path, of which the part before the checkout is nobody's choice. */

@@ -9,7 +9,7 @@ import { cacheFolder, checkout } from '../build/catalog.mjs';
 import { buildFolder } from '../build/recipe.mjs';
 import { installPackages } from './apt.mjs';
 import { modulesInstalled } from './modules.mjs';
-import { debianPackages, diskNeeds, problems } from './needs.mjs';
+import { debianPackages, diskNeeds, isUsableGo, problems } from './needs.mjs';
 import { onPath } from './path.mjs';
 import { Refusal } from './refusal.mjs';
 
@@ -25,6 +25,23 @@ export function checkMachine(needs, command) {
   if (found.length > 0) throw new Refusal(found.join('\n'));
   return () => {
     if (needs.localCluster && machine.missingPackages.length > 0) installPackages(machine.missingPackages, isThere);
+  };
+}
+
+/** What this machine offers to tests. Changes nothing on it. */
+export function machineCapabilities() {
+  completePath();
+  const { platform, root, apt, goVersion, missingPackages } = lookAt({
+    localCluster: false,
+    kubectl: false,
+    recipes: [],
+  });
+  return {
+    linux: platform === 'linux',
+    root,
+    apt,
+    go: isUsableGo(goVersion),
+    nodes: apt || missingPackages.length === 0,
   };
 }
 

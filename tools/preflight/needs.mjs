@@ -190,12 +190,15 @@ function localClusterProblems({ platform, root, apt, missingPackages }, command)
  */
 function goProblems(found) {
   const needed = versions.go;
-  if (found !== undefined && !isOlder(found.replace(/^go/, ''), needed)) return [];
+  if (isUsableGo(found)) return [];
   const state = found === undefined ? 'and there is none on the PATH or in /usr/local/go' : `this is ${found}`;
   const archive = `https://go.dev/dl/go${needed}.${goPlatform()}-${goArchitecture()}.tar.gz`;
   const command = `rm -rf /usr/local/go && curl -fsSL ${archive} | tar -C /usr/local -xz`;
   return [`Go ${needed} or newer is needed to build what is run, ${state}: \`${command}\``];
 }
+
+/** @param {string | undefined} found as `go env GOVERSION` says it */
+export const isUsableGo = (found) => found !== undefined && !isOlder(found.replace(/^go/, ''), versions.go);
 
 function kubectlProblem() {
   const url = `https://dl.k8s.io/release/v${versions.kubernetes}/bin/${goPlatform()}/${goArchitecture()}/kubectl`;

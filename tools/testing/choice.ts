@@ -5,6 +5,7 @@ import { buildNames, clusterBuilds, type BuildName } from '../build/catalog.mjs'
 import { kubernetesVersions } from '../build/kubernetes.mjs';
 import type { ContractTest } from './contract.ts';
 import type { TestOptions } from './options.ts';
+import { skipReason, type Capabilities, type SkippedTest, type TestNeeds } from './requirements.ts';
 
 export interface Choice {
   /** The files of contract tests. */
@@ -12,6 +13,8 @@ export interface Choice {
   readonly scenarios: readonly Scenario[];
   /** Files and scenarios that need the nodes of a local cluster, where the cluster is another one. */
   readonly notRun: readonly string[];
+  /** Files and scenarios that this machine cannot run. */
+  readonly skipped: readonly SkippedTest[];
   readonly builds: readonly BuildName[];
   readonly localCluster: boolean;
   /** Those of the files that need Kubernetes. */
@@ -20,15 +23,21 @@ export interface Choice {
   readonly repeated: readonly string[];
 }
 
-/** A name finds tests of any level. */
-export function choose({ only, all, existing }: TestOptions, tests: readonly ContractTest[]): Choice {
+/** A name finds tests of any level. Without `machine`, no test is skipped. */
+export function choose(
+  { only, all, existing }: TestOptions,
+  tests: readonly ContractTest[],
+  machine?: Capabilities,
+): Choice {
   const isChosen = (name: string, level: Level) =>
     only === undefined ? all === true || level === 'core' : name.includes(only);
   const foundFiles = tests.filter(({ file, level }) => isChosen(file, level));
   const found = scenarios.filter(({ name, level }) => isChosen(name, level));
   const notRun = existing === undefined ? [] : needingNodes(foundFiles, found);
-  const contract = foundFiles.filter(({ file }) => !notRun.includes(file));
-  const chosen = found.filter(({ name }) => !notRun.includes(name));
+  const skipped = machine === undefined ? [] : skippedOn(machine, foundFiles, existing === undefined ? found : []);
+  const runs = (name: string): boolean => !notRun.includes(name) && !skipped.some((each) => each.name === name);
+  const contract = foundFiles.filter(({ file }) => runs(file));
+  const chosen = found.filter(({ name }) => runs(name));
   const needed = new Set([
     ...contract.flatMap(({ builds }) => builds),
     ...chosen.flatMap(({ builds = [] }) => (existing === undefined ? [...clusterBuilds, ...builds] : [])),
@@ -38,8 +47,9 @@ export function choose({ only, all, existing }: TestOptions, tests: readonly Con
     files: filesOf(contract),
     scenarios: chosen,
     notRun,
+    skipped,
     builds: buildNames.filter((name) => needed.has(name)),
-    localCluster: contract.some(({ nodes }) => nodes) || (existing === undefined && chosen.length > 0),
+    localCluster: contract.some(startsNodes) || (existing === undefined && chosen.length > 0),
     ofKubernetes: filesOf(ofKubernetes),
     repeated: filesOf(ofKubernetes.filter(({ level, once }) => level === 'core' && (all === true || once !== true))),
   };
@@ -47,8 +57,25 @@ export function choose({ only, all, existing }: TestOptions, tests: readonly Con
 
 const filesOf = (tests: readonly ContractTest[]): readonly string[] => tests.map(({ file }) => file);
 
+const startsNodes = ({ needs = [] }: ContractTest): boolean => needs.includes('nodes');
+
+function skippedOn(machine: Capabilities, tests: readonly ContractTest[], local: readonly Scenario[]): SkippedTest[] {
+  const all: readonly (TestNeeds & { readonly name: string })[] = [
+    ...tests.map((test) => ({ ...test, name: test.file })),
+    ...local.map(({ name, builds = [] }) => ({
+      name,
+      builds: [...clusterBuilds, ...builds],
+      needs: ['nodes'] as const,
+    })),
+  ];
+  return all.flatMap(({ name, ...needs }) => {
+    const reason = skipReason(needs, machine);
+    return reason === undefined ? [] : [{ name, reason }];
+  });
+}
+
 const needingNodes = (tests: readonly ContractTest[], found: readonly Scenario[]): readonly string[] => [
-  ...filesOf(tests.filter(({ nodes }) => nodes)),
+  ...filesOf(tests.filter(startsNodes)),
   ...found.filter(({ lane, onlyLocal }) => lane === 'nodes' || onlyLocal).map(({ name }) => name),
 ];
 

@@ -3,14 +3,14 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Level } from '../../test/support/e2e/scenario.ts';
 import { buildNames, checkout, type BuildName } from '../build/catalog.mjs';
+import { requirements, type Requirement } from './requirements.ts';
 
 export interface ContractTest {
   /** Below the checkout. */
   readonly file: string;
   readonly level: Level;
   readonly builds: readonly BuildName[];
-  /** It starts a local cluster, so it needs root. */
-  readonly nodes?: boolean;
+  readonly needs?: readonly Requirement[];
   /** The version of Kubernetes hardly matters to it, so only `--all` repeats it with other versions. */
   readonly once?: boolean;
 }
@@ -29,18 +29,25 @@ export async function contractTests(): Promise<readonly ContractTest[]> {
   );
 }
 
-/** Reads `@level core`, `@builds etcd-3.6, helm`, `@needs nodes` and `@once`. Throws where the level is missing, or a build is unknown. */
+const listIn = (comment: string, tag: string): readonly string[] =>
+  new RegExp(`^ \\* @${tag} (.+)$`, 'm').exec(comment)?.[1]?.split(', ') ?? [];
+
+const isRequirement = (word: string): word is Requirement => requirements.some((known) => known === word);
+
+/** Reads `@level core`, `@builds etcd-3.6, helm`, `@needs root, go` and `@once`. Throws where the level is missing, or a name is unknown. */
 export function needsIn(source: string, file: string): Omit<ContractTest, 'file'> {
   const comment = /^\/\*\*[^]*?\*\//.exec(source)?.[0] ?? '';
   const level = /^ \* @level (core|full)$/m.exec(comment)?.[1];
-  const names = /^ \* @builds (.+)$/m.exec(comment)?.[1]?.split(', ') ?? [];
+  const names = listIn(comment, 'builds');
   const unknown = names.filter((name) => !buildNames.some((known) => known === name));
+  const needs = listIn(comment, 'needs');
+  if (!needs.every(isRequirement)) throw new Error(`${file}: @needs takes only ${requirements.join(', ')}`);
   if (level === undefined) throw new Error(`${file}: its first comment needs a line "@level core" or "@level full"`);
   if (unknown.length > 0) throw new Error(`${file}: there is no build ${unknown.join(', ')}`);
   return {
     level: level === 'core' ? 'core' : 'full',
     builds: buildNames.filter((name) => names.includes(name)),
-    nodes: /^ \* @needs nodes$/m.test(comment),
+    needs,
     once: /^ \* @once$/m.test(comment),
   };
 }

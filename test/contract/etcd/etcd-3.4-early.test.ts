@@ -3,6 +3,7 @@
  *
  * @level full
  * @builds etcd-3.4
+ * @needs micromamba
  */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
@@ -11,7 +12,6 @@ import { finishRestore } from '../../../src/agent/restore/finish-restore.ts';
 import { createEtcd } from '../../../src/etcd/client.ts';
 import { voidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
-import { hasPrebuilt } from '../../../tools/build/conda.mjs';
 import { earlyEtcd, type Place, type RealGround } from '../../support/environments/etcd.ts';
 import { runRestore, startForced } from '../../support/environments/restores.ts';
 import { secureMember } from '../../support/environments/secure-member.ts';
@@ -25,7 +25,7 @@ async function call({ host }: Place, path: string, body: object) {
   return Object(await answer.json());
 }
 
-(hasPrebuilt() ? describe : describe.skip)('an early patch of 3.4', () => {
+describe('an early patch of 3.4', () => {
   argumentsContract(versions.prebuilt.etcd, earlyEtcd);
   tokensContract('3.4', earlyEtcd);
 

@@ -4,6 +4,7 @@
  *
  * @level full
  * @builds etcd-3.4, etcd-3.5, etcd-3.6
+ * @needs micromamba
  */
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { readAuthStatus } from '../../../src/etcd/auth-calls.ts';
@@ -14,7 +15,6 @@ import { Auth, DowngradeRequest_DowngradeAction as Action, Maintenance } from '.
 import { UnsupportedCall } from '../../../src/etcd/rpc-versions.ts';
 import { voidedTicket } from '../../../src/etcd/ticket.ts';
 import { versions } from '../../../tools/build/catalog.mjs';
-import { hasPrebuilt } from '../../../tools/build/conda.mjs';
 import { earlyEtcd, type Place } from '../../support/environments/etcd.ts';
 import { base64, gateway } from '../../support/environments/gateway.ts';
 import { Move } from '../../support/environments/moving.ts';
@@ -61,7 +61,7 @@ async function expectUnharmed(): Promise<void> {
   expect(states).toEqual(members.map(() => states[0]));
 }
 
-(hasPrebuilt() ? describe : describe.skip)('a cluster in mid-upgrade from an early patch of 3.4', () => {
+describe('a cluster in mid-upgrade from an early patch of 3.4', () => {
   beforeEach(async () => {
     cluster = await Recording.open('3.5', await earlyEtcd('3.5', '3.6'));
     a = cluster.first;

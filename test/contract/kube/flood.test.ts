@@ -5,6 +5,7 @@
  * @level full
  * @builds kubernetes, etcd-3.6
  * @once
+ * @needs root
  */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

@@ -2,6 +2,7 @@
  * The health checks for Argo CD, as Lua runs them, over what the operator writes.
  *
  * @level core
+ * @needs apt
  */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';

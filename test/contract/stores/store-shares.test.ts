@@ -2,6 +2,7 @@
  * Volumes that are no disk of the agent alone: shares that lack system calls, and shares of other users. The kernel gives the errors.
  *
  * @level core
+ * @needs root, go
  */
 import { execFile } from 'node:child_process';
 import { chmod, chown, mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
@@ -112,7 +113,7 @@ test.each([
 });
 
 // Only root can become another user.
-(process.getuid?.() === 0 ? describe : describe.skip)('a share of other users', () => {
+describe('a share of other users', () => {
   const agent: User = { uid: 65532, gid: 65532 };
   const write: Step = ['write', 'prod/etcd/db', 'text'];
 

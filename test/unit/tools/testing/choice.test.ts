@@ -3,6 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { chosenKubernetes, minorOf } from '../../../../tools/build/kubernetes.mjs';
 import { choose, otherKubernetes } from '../../../../tools/testing/choice.ts';
 import { contractTests, needsIn, type ContractTest } from '../../../../tools/testing/contract.ts';
+import { formatSkipped } from '../../../../tools/testing/requirements.ts';
 import { scenarios } from '../../../e2e/scenarios.ts';
 
 const existing = { operator: 'r/o:1', writer: 'r/w:1' };
@@ -142,7 +143,7 @@ describe('a contract test', () => {
     expect(needsIn(comment, 'a.test.ts')).toEqual({
       level: 'full',
       builds: ['etcd-3.6', 'helm'],
-      nodes: false,
+      needs: [],
       once: false,
     });
   });
@@ -152,5 +153,29 @@ describe('a contract test', () => {
     ['/**\n * @level core\n * @builds etcd-2.0\n */', 'a.test.ts: there is no build etcd-2.0'],
   ])('without that is refused: %j', (source, words) => {
     expect(() => needsIn(source, 'a.test.ts')).toThrow(words);
+  });
+});
+
+describe('a machine that lacks something', () => {
+  const all = { linux: true, root: true, go: true, apt: true, nodes: true, micromamba: true, compiled: [] };
+  const tests: readonly ContractTest[] = [
+    { file: 'plain', level: 'core', builds: [] },
+    { file: 'compiled', level: 'core', builds: ['helm'] },
+    { file: 'mounts', level: 'core', builds: [], needs: ['root'] },
+  ];
+
+  test.each([
+    ['nothing', {}, ['plain', 'compiled', 'mounts'], []],
+    ['root', { root: false }, ['plain', 'compiled'], [/^skipped, needs root: mounts, .*quickstart/]],
+    ['Go', { go: false, compiled: ['helm'] as const }, ['plain', 'mounts'], [/^skipped, needs Go: compiled/]],
+    ['Linux', { linux: false }, [], [/^skipped, needs Linux: plain, compiled, mounts, /]],
+  ])('without %s, runs what it can and names the rest', (_, lacking, files, lines) => {
+    const choice = choose({}, tests, { ...all, ...lacking });
+    expect(choice.files).toEqual(files);
+    expect(formatSkipped(choice.skipped)).toEqual(lines.map((line) => expect.stringMatching(line)));
+  });
+
+  test('without root, asks for no local cluster and builds nothing for it', () => {
+    expect(choose({}, tests, { ...all, root: false })).toMatchObject({ localCluster: false, builds: ['helm'] });
   });
 });

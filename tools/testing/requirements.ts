@@ -1,0 +1,47 @@
+// What tests need of the machine, and the reason to skip a test where that is missing. Pure.
+import type { BuildName } from '../build/catalog.mjs';
+
+/** `nodes`: a local cluster. */
+export const requirements = ['nodes', 'root', 'go', 'apt', 'micromamba'] as const;
+export type Requirement = (typeof requirements)[number];
+
+export interface Capabilities extends Readonly<Record<Requirement, boolean>> {
+  readonly linux: boolean;
+  /** Programs that cannot be downloaded on this machine, so Go must compile them. */
+  readonly compiled: readonly BuildName[];
+}
+
+export interface TestNeeds {
+  readonly builds: readonly BuildName[];
+  readonly needs?: readonly Requirement[];
+}
+
+const descriptions: Readonly<Record<Requirement, string>> = {
+  root: 'root',
+  nodes: 'the programs of a local cluster, which apt-get installs',
+  go: 'Go',
+  apt: 'apt-get',
+  micromamba: 'micromamba, on x86-64',
+};
+
+/** For a contract test or a scenario. Undefined if it can run. */
+export function skipReason({ builds, needs = [] }: TestNeeds, machine: Capabilities): string | undefined {
+  if (!machine.linux) return 'needs Linux';
+  const implied: readonly Requirement[] = [
+    ...(needs.includes('nodes') ? (['root'] as const) : []),
+    ...(builds.some((name) => machine.compiled.includes(name)) ? (['go'] as const) : []),
+  ];
+  const missing = [...new Set([...implied, ...needs])].filter((requirement) => !machine[requirement]);
+  return missing.length === 0 ? undefined : `needs ${missing.map((each) => descriptions[each]).join(' and ')}`;
+}
+
+export interface SkippedTest {
+  readonly name: string;
+  readonly reason: string;
+}
+
+/** One line for each reason. */
+export const formatSkipped = (skipped: readonly SkippedTest[]): readonly string[] =>
+  [...Map.groupBy(skipped, ({ reason }) => reason)].map(
+    ([reason, tests]) => `skipped, ${reason}: ${tests.map(({ name }) => name).join(', ')}`,
+  );
