@@ -176,7 +176,7 @@ function whatIsMissing(o: Observed, m: Member): string {
   return isChanging(m) ? 'it is about to restart' : 'it is not ready yet';
 }
 
-/** Whether the member is about to restart because its Pod was changed. */
+/** Whether the Pod has a new image, and the kubelet has not ended the old container yet. */
 const isChanging = (m: Member): boolean => m.pod?.changing === true;
 
 /** Whether the Pod's containers are ready. With the readiness gate, which `isServingAndCaughtUp` checks, the kubelet reports Ready a second later. */

@@ -102,7 +102,7 @@ function setUpUser(o: Observed, { version }: LoginFacts): Verdict | undefined {
       `The user ${operatorUser} gets its password after the upgrade to etcd 3.5.`,
     );
   const message = `The operator sets up its own user, ${operatorUser}, with the password in Secret ${secretOf(o)}.`;
-  // The note that the user exists comes first, and in a pass of its own.
+  // The note that the user exists comes first, and in a reconcile of its own.
   const [first] = hasLogin(o) ? [] : noteOperator(o, '');
   if (first !== undefined) return act('ChangingUsers', message, [first]);
   const secret = { name: secretOf(o), key: loginKey, version };
