@@ -3,14 +3,15 @@ import type { CheckNote } from '../../../crd/schema/check.ts';
 import { at, type Definitions } from './definition.ts';
 import { endpoint } from './etcd.ts';
 
+/** A step of a CheckPerformance: record it, delete its keys, or kill a Pod. */
 export type CheckStep =
   /** Absent `note`: no key is left. */
   | { readonly kind: 'RecordCheck'; readonly note?: CheckNote }
-  /** As many as etcd deletes in two seconds. */
+  /** Deletes as many keys as etcd can in two seconds. */
   | { readonly kind: 'DeleteCheckKeys'; readonly member: string; readonly left: number }
   | { readonly kind: 'KillPod'; readonly member: string; readonly uid: string };
 
-/** With zero, Kubernetes would forget the Pod while its container still runs. */
+/** The grace period of KillPod. With zero, Kubernetes would forget the Pod while its container still runs. */
 const graceSeconds = 1;
 
 export const checkSteps: Definitions<CheckStep> = {

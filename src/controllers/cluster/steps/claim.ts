@@ -11,7 +11,7 @@ export type ClaimStep =
   /** Deletes the data with the PVC. */
   | { readonly kind: 'DeleteClaim'; readonly member: string; readonly uid: string }
   | { readonly kind: 'GrowClaim'; readonly member: string; readonly uid: string; readonly size: string }
-  /** Takes a PVC over from an earlier cluster with the same name. */
+  /** Adopts a PVC of an earlier cluster with the same name. */
   | { readonly kind: 'AdoptClaim'; readonly member: string; readonly uid: string; readonly metadata: ObjectMeta }
   /** The PVC stays, and no longer belongs to a member. */
   | { readonly kind: 'ReleaseClaim'; readonly member: string; readonly uid: string };
@@ -43,7 +43,7 @@ export const claimSteps: Definitions<ClaimStep> = {
   },
 };
 
-/** No step where there is no PVC, or where it is being deleted already. */
+/** The step that deletes the member's PVC. None where there is no PVC, or where it is being deleted already. */
 export const deleteClaim = ({ name, claim }: Member): ClaimStep[] =>
   claim === undefined || claim.deleting ? [] : [{ kind: 'DeleteClaim', member: name, uid: claim.uid }];
 
@@ -54,6 +54,7 @@ function sizeAndClass({ resources, storageClassName }: NonNullable<Claim['spec']
 
 // The step that writes notes about a member to its PVC (with storage in memory: to its Pod).
 
+/** Writes the latch of a member: annotations on its PVC or Pod. */
 export interface LatchStep {
   readonly kind: 'Latch';
   readonly member: string;
@@ -75,20 +76,21 @@ export const latchSteps: Definitions<LatchStep> = {
   },
 };
 
-/** With storage in memory there is no PVC: data and notes are lost with the Pod. */
+/** The step that writes these notes to the member's PVC. With storage in memory they go to the Pod, and are lost with it, as the data is. */
 export function latchStep(m: Member, latch: Latch): LatchStep[] {
   if (m.claim !== undefined) return [{ kind: 'Latch', member: m.name, on: 'Claim', uid: m.claim.uid, latch }];
   if (m.pod !== undefined) return [{ kind: 'Latch', member: m.name, on: 'Pod', uid: m.pod.uid, latch }];
   return [];
 }
 
-/** The PVC and the volume that the member starts on for the first time. Empty where they are noted already. */
+/** The UIDs of the PVC and the volume that the member starts on for the first time. Empty where they are noted already. */
 export function placeOf(m: Member): Pick<Latch, 'claimUID' | 'volumeUID'> {
   if (m.claim === undefined || m.latch.claimUID !== undefined) return {};
   const { uid: claimUID, volumeUID } = m.claim;
   return { claimUID, ...(volumeUID === undefined ? {} : { volumeUID }) };
 }
 
+/** The step that records on which PVC and volume the member first starts, unless that is noted already. */
 export const placeLatch = (m: Member): LatchStep[] => {
   const place = placeOf(m);
   return place.claimUID === undefined ? [] : latchStep(m, place);

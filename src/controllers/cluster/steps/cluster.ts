@@ -7,8 +7,10 @@ import { listed } from '../../../values/sentence.ts';
 import { clusterName } from '../assess/identity.ts';
 import { at, type Definitions } from './definition.ts';
 
+/** `status.bootstrap`: the names, version, storage and data source of the first members. */
 export type Bootstrap = NonNullable<EtcdClusterStatus['bootstrap']>;
 
+/** A step on the EtcdCluster itself: a record in its status, or a finalizer. */
 export type ClusterStep =
   | { readonly kind: 'RecordBootstrap'; readonly bootstrap: Bootstrap }
   /** Absent `restore`: the EtcdOperation no longer asks for it. */

@@ -1,4 +1,4 @@
-// What every step has: how it is executed, and its words for `explain`. Each subject (Pods, PVCs, membership, …) has a file with its steps.
+// What every step has: how it is executed, and its description for `explain`. Each subject (Pods, PVCs, membership, …) has a file with its steps.
 import type { AddressedOrder, FeederState } from '../../../agent/protocol/feed-task.ts';
 import type { Etcd } from '../../../etcd/etcd.ts';
 import type { Kube } from '../../../kube/kube.ts';
@@ -13,6 +13,7 @@ export interface Clients {
   readonly feeders: { order(at: { host: string; key: string }, order: AddressedOrder): Promise<FeederState> };
 }
 
+/** How one kind of step is executed and described. */
 interface Definition<S> {
   /** The one external write. It is safe to repeat. */
   readonly execute: (clients: Clients, o: Observed, step: S) => Promise<unknown>;
@@ -24,13 +25,15 @@ interface Definition<S> {
   readonly target?: (step: S) => string;
 }
 
+/** A definition for each kind of step in the union `S`. */
 export type Definitions<S extends { readonly kind: string }> = {
   readonly [K in S['kind']]: Definition<Extract<S, { kind: K }>>;
 };
 
-/** An object in the namespace of the cluster. */
+/** Namespace and name of an object in the namespace of the cluster. */
 export const at = (o: Observed, name: string) => ({ namespace: clusterName(o).namespace, name });
 
+/** Adds the UID to an object, so that a write fails if the object was recreated. */
 export const withUID = <T extends KubeObject>(object: T, uid: string): T => ({
   ...object,
   metadata: { ...object.metadata, uid },

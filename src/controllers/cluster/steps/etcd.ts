@@ -9,7 +9,7 @@ import type { Member } from '../observed/member.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Definitions } from './definition.ts';
 
-/** `memberID`: hex. `via`: the name of the member that gets the request. */
+/** A membership request about one member. `memberID`: hex. `via`: the name of the member that gets the request. */
 interface OnMember<K> {
   readonly kind: K;
   readonly member: string;
@@ -17,6 +17,7 @@ interface OnMember<K> {
   readonly via: string;
 }
 
+/** A step that changes the membership, the leader, a downgrade or an alarm, or writes log entries. */
 export type MembershipStep =
   | { readonly kind: 'AddLearner'; readonly member: string; readonly peerURL: string; readonly via: string }
   | OnMember<'Promote'>
@@ -82,6 +83,7 @@ export const membershipSteps: Definitions<MembershipStep> = {
   },
 };
 
+/** The step that transfers leadership from the leader, the second argument, to `next`. */
 export const moveLeaderTo = (next: Member, { name }: Member): MembershipStep => ({
   kind: 'MoveLeader',
   member: next.name,
@@ -89,7 +91,7 @@ export const moveLeaderTo = (next: Member, { name }: Member): MembershipStep => 
   via: name,
 });
 
-/** With the identity from this observation: the client refuses the call if another member answers at this address now. */
+/** The endpoint of a member, with its identity from this observation: the client refuses the call if another member answers at this address now. */
 export function endpoint(o: Observed, name: string) {
   const member = o.members.find((m) => m.name === name);
   const host = member?.pod?.ip;
@@ -100,6 +102,7 @@ export function endpoint(o: Observed, name: string) {
   return endpointOf({ name, host, serverName: memberHost(cluster, name), clusterID, memberID, ...secret });
 }
 
+/** A step that frees space in a database: compaction or defragmentation. */
 export type SpaceStep =
   /** Ends when `member` has deleted the old values. The other members delete them too, some earlier and some later. */
   | { readonly kind: 'Compact'; readonly member: string; readonly revision: number }

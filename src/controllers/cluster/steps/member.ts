@@ -25,12 +25,14 @@ import { deletePod } from './pod.ts';
 import type { Step } from './step.ts';
 import { deleteTicket, renewTicket } from './ticket.ts';
 
+/** Name, etcd version and role label of a member Pod to create. */
 interface NewPod {
   readonly member: string;
   readonly version: string;
   readonly role: Role;
 }
 
+/** The step that creates the Pod of a member, with the spec and TLS settings that apply to it. */
 export function createPodStep(o: Observed, { member, version, role }: NewPod): Step {
   const found = o.members.find(({ name }) => name === member);
   const spec = specForMember(withSpecOf(o, member), found);
@@ -42,15 +44,21 @@ export function createPodStep(o: Observed, { member, version, role }: NewPod): S
   return { kind: 'CreatePod', member, pod: isForOperator ? lettingOperatorIn(pod) : pod };
 }
 
-/** The rule `login` restarts such a member as soon as it can. A member in memory has to be replaced, as in any rollout. */
+/**
+ * Marks a Pod that requires client certificates only so that the operator gets in. The rule `login` restarts such a member as soon as it can. A member
+ * in memory has to be replaced, as in any rollout.
+ */
 const lettingOperatorIn = (pod: Pod): Pod => ({
   ...pod,
   metadata: { ...pod.metadata, annotations: { ...pod.metadata?.annotations, [notes.letsOperatorIn]: 'true' } },
 });
 
-/** How the Pod of a member ends: it is deleted or evicted. */
+/** Returns the steps that end the Pod of a member: a deletion or an eviction. */
 export type EndPod = (m: Member) => readonly Step[];
-/** What is noted for the member. A member with storage in memory has no PVC, and no Pod with notes either. */
+/**
+ * The TLS settings of the next Pod, as noted on the PVC. A member with storage in memory has no PVC, and no Pod with notes either, so it gets those of a
+ * new member.
+ */
 const tlsAtStart = (o: Observed, m: Member | undefined): MemberTLS =>
   m?.claim === undefined ? tlsOfNew(o) : notedTLS(m.latch);
 
@@ -73,7 +81,7 @@ export function stepsToUpdate(o: Observed, m: Member, version: string, end: EndP
   return [...ticket, ...noted, { ...change, former: pod.containerID ?? '' }];
 }
 
-/** What the next Pod is like. */
+/** Records version and TLS settings of the member's next Pod, if they change. */
 function noteNext(o: Observed, m: Member, version: string): Step[] {
   const tls = nextTLS(o, m);
   const isNoted = same(tls, notedTLS(m.latch));
@@ -81,7 +89,7 @@ function noteNext(o: Observed, m: Member, version: string): Step[] {
   return latchStep(m, { version, ...(isNoted ? {} : latchOfTLS(tls)) });
 }
 
-/** PVC, Service and Pod. With storage in memory there is no PVC. */
+/** The steps that create PVC, Service and Pod of a member. With storage in memory there is no PVC. */
 export function makeMember(o: Observed, pod: NewPod): Step[] {
   const { member, version } = pod;
   const service = applyMemberService(o, o.members.find(({ name }) => name === member) ?? { name: member });
@@ -91,6 +99,7 @@ export function makeMember(o: Observed, pod: NewPod): Step[] {
   return [{ kind: 'CreateClaim', member, claim }, ...rest];
 }
 
+/** The settings of a PVC that gets restored data. */
 interface NewClaim extends Omit<NewPod, 'role'> {
   /** Default: as in the spec. */
   readonly size?: string;
@@ -98,21 +107,24 @@ interface NewClaim extends Omit<NewPod, 'role'> {
   readonly notes?: Latch;
 }
 
-/** PVC and Service. No Pod: the PVC has the note that it gets the data of a snapshot first. */
+/** The steps that create PVC and Service, but no Pod: the PVC has the note that it gets the data of a snapshot first. */
 export function makeMemberToRestore(o: Observed, { member, ...rest }: NewClaim): Step[] {
   const claim = claimToRestore(o, { member, ...rest });
   const service = applyMemberService(o, o.members.find(({ name }) => name === member) ?? { name: member });
   return [{ kind: 'CreateClaim', member, claim }, ...service];
 }
 
-/** The same PVC, while old members serve. Without the UID of the cluster it belongs to no member. */
+/** The step that creates a PVC to restore to while old members serve. Without the UID label of the cluster, it belongs to no member. */
 export function makeSeparateClaim(o: Observed, { member, version }: NewClaim): Step {
   const claim = claimToRestore(o, { member, version });
   const { [labels.clusterUID]: _, ...others } = claim.metadata?.labels ?? {};
   return { kind: 'CreateClaim', member, claim: { ...claim, metadata: { ...claim.metadata, labels: others } } };
 }
 
-/** No other member has to find this one yet, so it uses TLS from its first start. With users in its data, the operator has no access without that. */
+/**
+ * The PVC for a restored member. No other member has to find this one yet, so it uses TLS from its first start. With users in its data, the operator has
+ * no access without that.
+ */
 function claimToRestore(o: Observed, { member, version, size, notes: more }: NewClaim): Claim {
   const { spec } = o.cluster;
   const claim = desiredClaim({ cluster: clusterName(o), spec, member, version, tls: targetTLS(o) });
@@ -122,7 +134,7 @@ function claimToRestore(o: Observed, { member, version, size, notes: more }: New
   return { ...claim, metadata: { ...claim.metadata, annotations }, spec: { ...claim.spec, resources } };
 }
 
-/** For a member that never had data. Kubernetes deletes the PVC after the Pod. */
+/** The steps that delete all objects of a member that never had data. Kubernetes deletes the PVC after the Pod. */
 export const unmakeMember = (m: Member): Step[] => [
   ...deletePod(m),
   ...deleteRestorePod(m),

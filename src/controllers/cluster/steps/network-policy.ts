@@ -6,6 +6,7 @@ import { fieldNamesOn, patchOf, removedFields, withInherited, type RemovedFields
 import type { Observed } from '../observed/observed.ts';
 import { at, withUID, type Definitions } from './definition.ts';
 
+/** The step that creates or updates the NetworkPolicy. */
 interface ApplyNetworkPolicy {
   readonly kind: 'ApplyNetworkPolicy';
   readonly policy: NetworkPolicy;

@@ -54,7 +54,10 @@ export const serviceSteps: Definitions<ServiceStep> = {
   },
 };
 
-/** No step if the Service is as desired. A deleted Service gets its old address back, because DNS can still return that address. */
+/**
+ * The step that creates or updates the Service of a member. No step if the Service is as desired. A deleted Service gets its old address back, because
+ * DNS can still return that address.
+ */
 export function applyMemberService(o: Observed, m: MemberService): ServiceStep[] {
   const { service: live, formerClusterIP } = m;
   if (live !== undefined && live.changed === undefined) return [];
@@ -65,12 +68,14 @@ export function applyMemberService(o: Observed, m: MemberService): ServiceStep[]
   return [{ kind: 'ApplyService', service: { ...service, spec: { ...service.spec, clusterIP: formerClusterIP } } }];
 }
 
+/** The fields of a member that its Service depends on. */
 type MemberService = Pick<Member, 'name' | 'service' | 'formerClusterIP'>;
 
+/** The step that deletes the member's Service, if it has one. */
 export const deleteService = ({ name, service }: Member): ServiceStep[] =>
   service === undefined ? [] : [{ kind: 'DeleteService', member: name, uid: service.uid }];
 
-/** Before the operator deletes a Pod that works: from then on, the budget allows no eviction of another Pod. */
+/** Counts a disruption in the PodDisruptionBudget before the operator deletes a working Pod. From then on, the budget allows no eviction of another Pod. */
 interface CountDisruption {
   readonly kind: 'CountDisruption';
   readonly member: string;
@@ -124,7 +129,9 @@ export interface MetadataStep {
   readonly without: RemovedFields;
 }
 
+/** How messages name each kind of object that a step can annotate. */
 export const nameOf = { Claim: 'PVC', Pod: 'Pod', Ticket: 'ConfigMap', Budget: 'PodDisruptionBudget' } as const;
+/** The Kubernetes kind of each object that a step can annotate. */
 export const kindOf: Readonly<Record<keyof typeof nameOf, Kind<KubeObject>>> = {
   Claim: claims,
   Pod: pods,
@@ -143,7 +150,7 @@ export const metadataSteps: Definitions<MetadataStep> = {
   },
 };
 
-/** Labels, annotations and the owner. */
+/** Formats labels, annotations and the owner for the description of a step. */
 export const metadataInWords = ({ labels, annotations, ownerReferences = [] }: ObjectMeta): string =>
   pairs({
     ...labels,
@@ -151,7 +158,7 @@ export const metadataInWords = ({ labels, annotations, ownerReferences = [] }: O
     ...Object.fromEntries(ownerReferences.map(({ kind, name }) => ['owner', `${kind}/${name}`])),
   });
 
-/** What the spec no longer sets. */
+/** Lists what the spec no longer sets, for the description of a step. */
 function removedInWords({ labels, annotations, fields }: RemovedFields = nothing): string {
   const names = [...labels, ...annotations, ...fields];
   return names.length === 0 ? '' : `; removes what the spec no longer sets: ${names.join(' ')}`;

@@ -60,7 +60,7 @@ export type RestorePodStep =
   | { readonly kind: 'CreateRestorePod'; readonly member: string; readonly pod: Pod }
   | { readonly kind: 'DeleteRestorePod'; readonly member: string; readonly uid: string };
 
-/** For a snapshot whose ServiceAccount is gone. */
+/** The ServiceAccount of the current spec, for a snapshot whose own is gone. */
 function accountOfToday({ restore, cluster: { spec } }: Observed): string | undefined {
   if (restore?.location?.serviceAccountName === undefined) return undefined;
   return spec.backup?.agent?.serviceAccountName ?? spec.pod?.serviceAccountName ?? 'default';
@@ -78,7 +78,7 @@ export const restorePodSteps: Definitions<RestorePodStep> = {
   },
 };
 
-/** No step where there is no such Pod, or where it is being deleted already. */
+/** The step that deletes the member's restore Pod. None where there is no such Pod, or where it is being deleted already. */
 export const deleteRestorePod = ({ name, restorePod }: Member): RestorePodStep[] =>
   restorePod === undefined || restorePod.deleting
     ? []

@@ -8,6 +8,7 @@ import type { Observed } from '../observed/observed.ts';
 import { at, type Definitions } from './definition.ts';
 import { metadataInWords } from './objects.ts';
 
+/** The step that changes the etcd image of a Pod in place. */
 interface ChangeImage {
   readonly kind: 'ChangeImage';
   readonly member: string;
@@ -18,6 +19,7 @@ interface ChangeImage {
   readonly former: string;
 }
 
+/** The step that sets the readiness gate of a Pod. */
 interface SetInQuorum {
   readonly kind: 'SetInQuorum';
   readonly member: string;
@@ -33,13 +35,13 @@ export type PodStep =
   | { readonly kind: 'DeletePod'; readonly member: string; readonly uid: string }
   /** For a member that works: the PodDisruptionBudget decides. */
   | { readonly kind: 'EvictPod'; readonly member: string; readonly uid: string }
-  /** Takes a Pod over from an earlier cluster with the same name. */
+  /** Adopts a Pod of an earlier cluster with the same name. */
   | { readonly kind: 'AdoptPod'; readonly member: string; readonly uid: string; readonly metadata: ObjectMeta }
   /** The Pod of a member that a person gave up. No Service selects the Pod any more, and the operator does not wait for its end. */
   | { readonly kind: 'ReleasePod'; readonly member: string; readonly uid: string }
   /** The kubelet ends the container and starts another one with this image, in the same Pod. */
   | ChangeImage
-  /** Makes the kubelet look at the Pod at once. */
+  /** Changes an annotation, so that the kubelet syncs the Pod at once. */
   | { readonly kind: 'TouchPod'; readonly member: string; readonly uid: string; readonly at: string }
   | SetInQuorum
   | { readonly kind: 'SetRole'; readonly member: string; readonly uid: string; readonly role: Role };
@@ -95,15 +97,15 @@ export const podSteps: Definitions<PodStep> = {
   },
 };
 
-/** No step where there is no Pod, or where it is being deleted already. */
+/** The step that deletes the member's Pod. None where there is no Pod, or where it is being deleted already. */
 export const deletePod = ({ name, pod }: Member): PodStep[] =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'DeletePod', member: name, uid: pod.uid }];
 
-/** For a member that works: others evict Pods too, and only the API server counts all evictions. */
+/** The step that evicts the Pod, for a member that works: others evict Pods too, and only the API server counts all evictions. */
 export const evictPod: typeof deletePod = ({ name, pod }) =>
   pod === undefined || pod.deleting ? [] : [{ kind: 'EvictPod', member: name, uid: pod.uid }];
 
-/** Makes the kubelet look at the ticket at once. */
+/** The step that annotates the Pod, so that the kubelet reads the ticket at once. */
 export const touch = (o: Observed, m: Member): PodStep[] =>
   m.pod === undefined ? [] : [{ kind: 'TouchPod', member: m.name, uid: m.pod.uid, at: String(o.now) }];
 
@@ -124,7 +126,7 @@ const withGate = (o: Observed, step: SetInQuorum) => ({
   },
 });
 
-/** An apply: containers are a list, and a merge patch would need the whole list. */
+/** The server-side apply that changes the image. Containers are a list, and a merge patch would need the whole list. */
 const withImage = (o: Observed, { member, uid, image, imageHash, former }: ChangeImage) => ({
   apiVersion: 'v1',
   kind: 'Pod',

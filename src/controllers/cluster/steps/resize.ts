@@ -14,11 +14,13 @@ interface OnPod {
   readonly uid: string;
 }
 
+/** The step that changes the resources of a running Pod through the subresource `resize`. */
 interface ResizePod extends OnPod {
   readonly kind: 'ResizePod';
   readonly resources: Resources;
 }
 
+/** The step that records on the Pod that its resize is complete. */
 interface FinishResize extends OnPod {
   readonly kind: 'FinishResize';
   readonly podHash: string;
@@ -55,15 +57,15 @@ export const resizeSteps: Definitions<ResizeStep> = {
   },
 };
 
-/** An apply: containers are a list, and a merge patch would need the whole list. */
+/** Resizes the Pod by server-side apply: containers are a list, and a merge patch would need the whole list. */
 function resize(kube: Kube, o: Observed, { member, uid, resources }: ResizePod): Promise<unknown> {
   const spec = { containers: [{ name: containerName, resources }] };
   return kube.apply(pods, { metadata: { ...at(o, member), uid }, spec }, 'resize');
 }
 
 /**
- * A refusal is an answer, and no failure: the next operator process knows it too. NotFound: the API server
- * has no such subresource. If the Pod is what is missing, the note fails too.
+ * Records a refused resize on the Pod instead of failing, so that the next operator process knows it too. NotFound: the API server has no such
+ * subresource. If the Pod is what is missing, the note fails too.
  */
 function noteRefusal(kube: Kube, o: Observed, step: OnPod, error: unknown): Promise<unknown> {
   if (!(error instanceof KubeError) || !(isRefusal(error) || error.code === 'NotFound')) throw error;
@@ -72,7 +74,7 @@ function noteRefusal(kube: Kube, o: Observed, step: OnPod, error: unknown): Prom
   return note(kube, o, step, { [annotations.resizeRefusal]: JSON.stringify(refusal) });
 }
 
-/** The status names the member already. The cause then has more room. */
+/** Matches the start of an API error that names the Pod. The status names the member already, and without it the cause has more room. */
 const namesOfPod = /^apply Pod \S+: (\S+ "[^"]+" is (forbidden|invalid): )?/;
 
 const note = (kube: Kube, o: Observed, { member, uid }: OnPod, notes: Readonly<Record<string, string | null>>) =>

@@ -23,6 +23,7 @@ import { standbySteps, type StandbyStep } from './standby/standby.ts';
 import { switchSteps, type SwitchStep } from './standby/switch.ts';
 import { ticketSteps, type TicketStep } from './ticket.ts';
 
+/** One external write to Kubernetes, etcd or the feeder, as plain data. */
 export type Step =
   | AuthStep
   | BudgetStep
@@ -78,6 +79,7 @@ export function execute<K extends StepKind>(
   return definitions[step.kind].execute(clients, o, step);
 }
 
+/** Whether the step cannot be undone: a member or data is lost. */
 export function isFinal<K extends StepKind>(step: Extract<Step, { kind: K }>): boolean {
   return definitions[step.kind].isFinal?.(step) === true;
 }

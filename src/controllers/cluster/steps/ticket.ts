@@ -47,9 +47,10 @@ export const ticketSteps: Definitions<TicketStep> = {
   },
 };
 
+/** The etcd settings in a ticket, as environment variables. */
 type TicketOptions = NonNullable<Ticket['options']>;
 
-/** Settings whose names differ between versions, for the version of this member. */
+/** The etcd settings for the member's ticket: those whose names differ between versions, for the version of this member. */
 export function ticketOptions(o: Observed, { name, latch }: Member): TicketOptions {
   const leadsTo37 = upgradePath(o)?.path.some((version) => minorOf(version) === '3.7') ?? false;
   const variables = leadsTo37 ? variablesBefore37 : versionVariables;
@@ -60,11 +61,11 @@ export function ticketOptions(o: Observed, { name, latch }: Member): TicketOptio
   return { ...variables(spec, version), ...ofPeers, ...tracing };
 }
 
-/** After so many log entries the member writes a raft snapshot. */
+/** The number of log entries after which the member writes a raft snapshot. */
 export const snapshotCountOf = ({ cluster }: Observed, { ticket }: Member): number =>
   cluster.spec.etcd.snapshotCount ?? Number(ticket?.data['ETCD_SNAPSHOT_COUNT'] ?? 10_000);
 
-/** The ticket has a note where the data of the member is: without Pod and PVC nothing else shows that. */
+/** The step that creates or replaces the member's ticket. The ticket notes the storage medium: without Pod and PVC, nothing else shows where the data is. */
 export function writeTicket(m: Member, ticket: ConfigMap): TicketStep {
   const medium = mediumSeen(m);
   const notes = { ...ticket.metadata?.annotations, ...(medium === undefined ? {} : { [annotations.medium]: medium }) };
@@ -76,13 +77,14 @@ export function writeTicket(m: Member, ticket: ConfigMap): TicketStep {
   };
 }
 
+/** The step that voids the member's ticket, so that etcd starts only on existing data. */
 export const voidTicket = (o: Observed, m: Member): TicketStep => writeTicket(m, voided(o, m, optionsAtStart(o, m)));
 
-/** Writes the check at boot back, after the member was compared. Its container keeps running. */
+/** The step that enables the corruption check at boot in the ticket again, after the member was compared. Its container keeps running. */
 export const restoreBootCheck = (o: Observed, m: Member): TicketStep[] =>
   isUnchecked(o, m) ? [writeTicket(m, voided(o, m, ticketOptions(o, m)))] : [];
 
-/** The settings of the spec, before a container starts. No step if the ticket is already right. */
+/** The step that updates the ticket to the settings of the spec, before a container starts. None if the ticket is already right. */
 export function renewTicket(o: Observed, m: Member): TicketStep[] {
   if (m.ticket === undefined) return [];
   const own = { cluster: clusterName(o), member: m.name };
@@ -96,7 +98,10 @@ export function renewTicket(o: Observed, m: Member): TicketStep[] {
 const voided = (o: Observed, m: Member, options: TicketOptions): ConfigMap =>
   voidedTicket({ cluster: clusterName(o), member: m.name, options });
 
-/** While a Pod exists, the ticket can lose the check at boot, but not get it back: a missing check says that the member was not compared. */
+/**
+ * The ticket settings for the member's next start. While a Pod exists, the ticket can lose the check at boot, but not get it back: a missing check says
+ * that the member was not compared.
+ */
 function optionsAtStart(o: Observed, m: Member): TicketOptions {
   const options = ticketOptions(o, m);
   const hasNotRun = m.pod === undefined || m.pod.container.state === 'pending';
@@ -105,5 +110,6 @@ function optionsAtStart(o: Observed, m: Member): TicketOptions {
   return isWithout ? withoutDefragmentation(withoutBootCheck(options)) : options;
 }
 
+/** The step that deletes the member's ticket, if it has one. */
 export const deleteTicket = ({ name, ticket }: Member): TicketStep[] =>
   ticket === undefined ? [] : [{ kind: 'DeleteTicket', member: name, uid: ticket.uid }];

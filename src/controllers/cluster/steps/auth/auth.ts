@@ -15,7 +15,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { at, withUID, type Definitions } from '../definition.ts';
 import { endpoint } from '../etcd.ts';
 
-/** `via`: the name of the member that gets the request. */
+/** A step on users, roles, passwords or authentication. `via`: the name of the member that gets the request. */
 export type AuthStep =
   | { readonly kind: 'ChangeAuth'; readonly via: string; readonly entry: AuthEntry; readonly isWanted: boolean }
   | ({ readonly kind: 'SetPassword'; readonly via: string } & PasswordChange)
@@ -25,7 +25,7 @@ export type AuthStep =
   /** Creates the notes, or replaces those with this UID. */
   | { readonly kind: 'NoteAuth'; readonly notes: ConfigMap; readonly uid?: string };
 
-/** The status has room for one word. */
+/** The target of all these steps: the status has room for one word. */
 const target = () => 'authentication';
 
 export const authSteps: Definitions<AuthStep> = {
@@ -77,7 +77,7 @@ export const authSteps: Definitions<AuthStep> = {
   },
 };
 
-/** No step if the notes are so already. */
+/** The step that writes the ConfigMap of auth notes. No step if it is up to date. */
 export function noteAuth(o: Observed, notes: AuthNotes): readonly AuthStep[] {
   const { uid, owners = [], ...before } = o.authNotes ?? {};
   const pvcs = o.members.flatMap(({ name, claim }) =>
@@ -90,7 +90,7 @@ export function noteAuth(o: Observed, notes: AuthNotes): readonly AuthStep[] {
   return [{ kind: 'NoteAuth', notes: object, ...(uid === undefined ? {} : { uid }) }];
 }
 
-/** See `AuthNotes.operator`. */
+/** The step that records the state of the operator's password in the auth notes. See `AuthNotes.operator`. */
 export function noteOperator(o: Observed, operator: string | undefined): readonly AuthStep[] {
   const { operator: _, ...notes } = notesOf(o);
   return noteAuth(o, operator === undefined ? notes : { ...notes, operator });

@@ -11,6 +11,7 @@ import type { Observed } from '../../observed/observed.ts';
 import { at, withUID, type Clients, type Definitions } from '../definition.ts';
 import { endpoint } from '../etcd.ts';
 
+/** A step on the etcd account of an EtcdUser, the ConfigMap of grants, or the seed Secret. */
 export type GrantStep =
   /** Several calls, in their order. After a crash between any two, the next plan has the rest. `uid`: of the EtcdUser. */
   | {
@@ -61,6 +62,7 @@ export const grantSteps: Definitions<GrantStep> = {
   },
 };
 
+/** Sets a password that is derived from the seed. Fails with Conflict if the seed Secret has changed since the plan. */
 function setPassword(
   { kube, etcd }: Clients,
   o: Observed,

@@ -1,4 +1,4 @@
-// Steps on the feeder of a copy, and on the phase of the copy.
+// Steps on the feeder of a standby, and on the phase of the standby.
 import {
   feederKeyFile,
   type AddressedOrder,
@@ -26,14 +26,17 @@ export type StandbyStep =
   | { readonly kind: 'DeleteFeederKey'; readonly uid: string }
   | OrderStep;
 
+/** The step that sends an order to the feeder at `host`. */
 export interface OrderStep {
   readonly kind: 'OrderFeeder';
   readonly host: string;
   readonly order: AddressedOrder;
 }
 
+/** Namespace and name of the feeder's Secret. */
 const secretOf = (o: Observed) => at(o, feederName(clusterName(o).name));
 
+/** Sends an order to the feeder, with the key from its Secret, and returns the feeder's state. */
 export const giveOrder = ({ kube, feeders }: Clients, o: Observed, { host, order }: OrderStep): Promise<FeederState> =>
   kube
     .get(secrets, secretOf(o))
@@ -83,7 +86,7 @@ export const standbySteps: Definitions<StandbyStep> = {
   },
 };
 
-/** No step while no feeder answers. */
+/** The step that gives the feeder an order. None while no feeder answers. */
 export function orderFeeder({ standby }: Observed, order: Order): OrderStep[] {
   const host = standby?.pods[0]?.running?.ip;
   if (standby?.state === undefined || host === undefined) return [];

@@ -11,6 +11,7 @@ import type { Owner } from '../../observed/standby/source-objects.ts';
 import { at, pairs, type Definitions } from '../definition.ts';
 import { orderFeeder, type StandbyStep } from './standby.ts';
 
+/** The step that points a Service of the source at the members. */
 export interface MoveService {
   readonly kind: 'MoveService';
   readonly name: string;
@@ -30,7 +31,7 @@ export type SwitchStep =
   | { readonly kind: 'NoteReplaced'; readonly name: string; readonly uid: string; readonly note: string }
   | { readonly kind: 'DeleteOldPod'; readonly name: string; readonly uid: string; readonly dryRun?: true };
 
-/** An etcd that ends waits for the open watches of its clients. */
+/** The grace period for source Pods. It is short, because an etcd that shuts down waits for the open watches of its clients. */
 const graceSeconds = 1;
 
 export const switchSteps: Definitions<SwitchStep> = {
@@ -68,7 +69,7 @@ export const switchSteps: Definitions<SwitchStep> = {
   },
 };
 
-/** No step while no feeder answers. */
+/** The step that orders the feeder to fence the source, take over, or roll back. None while no feeder answers. */
 export function orderSwitch(o: Observed, note: SwitchStatus, kind: 'Fence' | 'TakeOver' | 'TakeBack'): StandbyStep[] {
   const [copy, clusterID] = [copyToSwitch(o), latchedClusterID(o)];
   if (clusterID === undefined) return [];
