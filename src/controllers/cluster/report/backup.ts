@@ -9,13 +9,14 @@ import { clusterName, latchedClusterID } from '../assess/identity.ts';
 import { voters } from '../assess/members.ts';
 import type { Observed } from '../observed/observed.ts';
 
+/** Whether the spec enables continuous backup (`backup.history`). */
 const hasHistory = ({ cluster }: Observed): boolean => cluster.spec.backup?.history !== undefined;
 
-/** Without a note the last range stays: retentions need it. */
+/** `status.backup`, from the note of the history controller. Without a note the last range stays: retention needs it. */
 export const backupStatus = (o: Observed): EtcdClusterStatus['backup'] =>
   hasHistory(o) ? (o.history?.backup ?? o.cluster.status?.backup) : undefined;
 
-/** BackedUp for schedules and history together: True only if both are. */
+/** The condition BackedUp for schedules and history together: True only if both are. */
 export function withHistory(o: Observed, ofSchedules: Verdict | undefined): Verdict | undefined {
   if (!hasHistory(o)) return ofSchedules;
   const own = historyVerdict(o);
@@ -25,7 +26,7 @@ export function withHistory(o: Observed, ofSchedules: Verdict | undefined): Verd
   return own.status === 'False' ? { ...own, message: `${own.message} A schedule fails too.` } : ofSchedules;
 }
 
-/** Danger avoided: the controller of histories cannot work, and its last good word stays for ever. */
+/** The history controller's verdict, or Unknown if that is stale. Danger avoided: the controller cannot work, and its last good report stays for ever. */
 function historyVerdict(o: Observed): Verdict {
   if (o.history !== undefined && o.now - o.history.at < 2 * historyNoteMs) return o.history.verdict;
   const name = historyNoteName(clusterName(o).name);
@@ -38,7 +39,10 @@ function historyVerdict(o: Observed): Verdict {
 
 type Integrity = Pick<NonNullable<EtcdClusterStatus['integrity']>, 'equalRevision' | 'divergent'>;
 
-/** The status has a member with wrong data before any rule replaces it. Both fields are about one etcd cluster, and end with a restore. */
+/**
+ * The last revision at which members were equal, and the members that diverged. The status has such a member before any rule replaces it. Both fields
+ * are about one etcd cluster, and end with a restore.
+ */
 export function integrityOfHistory(o: Observed): Integrity {
   if (!hasHistory(o) || latchedClusterID(o) === undefined) return {};
   const { equalRevision: before, divergent: known = [] } = o.cluster.status?.integrity ?? {};
@@ -52,7 +56,7 @@ export function integrityOfHistory(o: Observed): Integrity {
   });
 }
 
-/** Without a majority, a person names them. */
+/** Name and ID of the voters with wrong data. Without a majority, a person names them. */
 const wrongVoters = (o: Observed) =>
   voters(o)
     .filter((m) => outvoted(o).includes(m) || m.latch.removed === 'Corrupt')

@@ -47,7 +47,10 @@ export function conditions(o: Observed, plan: Plan, failure?: Failure): Conditio
   return Object.entries(now).map(([type, verdict]) => dated(o.cluster, o.now, type, verdict));
 }
 
-/** The reason of `status.plan`, with its short sentence from the table of reasons. `Stalled` has the cause: Flux shows no plan. */
+/**
+ * Ready, Reconciling and Stalled, with the reason of `status.plan` and its short sentence from the table of reasons. `Stalled` has the cause: Flux shows
+ * no plan.
+ */
 function headline(o: Observed, plan: Plan): Headline {
   const { kind, reason } = plan;
   const words = reason === 'InvalidSpec' ? whatIsWrong(o, plan) : reasons[reason].meaning;
@@ -69,13 +72,13 @@ function headline(o: Observed, plan: Plan): Headline {
   };
 }
 
-/** The message of a plan does not always have room for all mistakes in a spec. */
+/** The message of the condition Stalled. It lists all mistakes in a spec, for which the message of a plan does not always have room. */
 const whatIsWrong = (o: Observed, { reason, message }: Pick<Plan, 'reason' | 'message'>): string =>
   short(reason === 'InvalidSpec' ? `The spec is invalid: ${specProblems(o).join(' ')}` : message, longestInSchema);
 
 type Headline = Record<'Ready' | 'Reconciling' | 'Stalled', Verdict>;
 
-/** The operator tries again, but only a person can change the answer. */
+/** Ready, Reconciling and Stalled after Kubernetes has refused a step for a minute. The operator retries, but only a person can change the answer. */
 const refused = ({ reason }: Plan, failure: Failure | undefined): Headline => ({
   Ready: { status: 'False', reason, message: reasons[reason].meaning },
   Reconciling: { status: 'False', reason, message: 'No change is in progress.' },
@@ -86,7 +89,7 @@ const refused = ({ reason }: Plan, failure: Failure | undefined): Headline => ({
   },
 });
 
-/** Promises nothing: what the operator waits for does not always come by itself. */
+/** The message of Stalled=False. It promises nothing: what the operator waits for does not always come by itself. */
 function notStalled(o: Observed, { kind, held }: Plan): string {
   const other = held.find((each) => each.kind === 'stalled');
   if (other !== undefined)
@@ -97,6 +100,7 @@ function notStalled(o: Observed, { kind, held }: Plan): string {
     : 'The cluster works, but `status.plan.also` has a warning.';
 }
 
+/** Whether the members are as the spec asks: all healthy voters, all following as a standby, or none running at size 0. */
 function isComplete(o: Observed): boolean {
   if (isHibernated(o)) return o.members.every((m) => m.pod === undefined);
   if (isCopy(o)) return followAll(o);
@@ -121,13 +125,13 @@ function available(o: Observed): Verdict {
   return alarmed(o, 'False') ?? closed(o) ?? { status: 'True', reason: 'QuorumServes', message: serving };
 }
 
-/** The Service for clients has no member, for example until the operator has compared the data after an outage. */
+/** Available=False if the client Service has no member, for example until the operator has compared the data after an outage. */
 const closed = ({ members }: Observed): Verdict | undefined =>
   members.some(({ pod }) => pod?.inQuorum === true)
     ? undefined
     : { status: 'False', reason: 'NoReadyMember', message: 'Clients cannot use any member yet.' };
 
-/** The cluster has its quorum, but an alarm stops writes. */
+/** The condition if the cluster has its quorum, but an alarm or a fence stops writes. */
 function alarmed(o: Observed, status: Verdict['status']): Verdict | undefined {
   if (replacementOf(o) !== undefined) return { ...replaced, status };
   const reason = isRaised(o, 'CORRUPT') ? 'Corrupt' : isRaised(o, 'NOSPACE') ? 'NoSpace' : undefined;
@@ -142,7 +146,7 @@ const unborn: Verdict = {
   message: 'The cluster is being created.',
 };
 
-/** The members of a deleted cluster end one after another, so lost quorum is no alarm. */
+/** Whether the cluster or its namespace is being deleted, and quorum is gone. Members end one after another then, so that is no alarm. */
 const isEnding = (o: Observed): boolean => (isBeingDeleted(o) || o.isNamespaceEnding === true) && !o.membership.known;
 const ending: Verdict = { status: 'False', reason: 'Deleting', message: 'The cluster is being deleted.' };
 
@@ -174,6 +178,7 @@ function upToDate(o: Observed, plan: Plan): Verdict {
 
 const no = (reason: string, message: string): Verdict => ({ status: 'False', reason, message });
 
+/** Adds why the change needs new Pods instead of an in-place resize. */
 const withFallback = (verdict: Verdict, why: string | undefined): Verdict =>
   why === undefined
     ? verdict
@@ -184,6 +189,7 @@ function oldGoLimits({ members }: Observed): readonly string[] {
   return old.length === 0 ? [] : [`Until a restart, GOMEMLIMIT follows the earlier memory limit in ${namesOf(old)}.`];
 }
 
+/** UpToDate=False, with the reason why these members lack the current spec. */
 function whyBehind(o: Observed, plan: Plan, behind: readonly Member[]): Verdict {
   if ([plan, ...plan.held].some(({ reason }) => reason === 'WaitingForWindow'))
     return no('WaitingForWindow', [reasons.WaitingForWindow.meaning, ...zoneNotes(o.cluster.spec)].join(' '));
@@ -197,7 +203,7 @@ function whyBehind(o: Observed, plan: Plan, behind: readonly Member[]): Verdict 
 
 const namesOf = (members: readonly Member[]): string => listed(members.map(({ name }) => name));
 
-/** Settings of the spec that the running version of etcd does not have. */
+/** Notes on settings of the spec that the running version of etcd does not have. */
 function unsupported(o: Observed): readonly string[] {
   const member = o.members.find((m) => m.latch.version !== undefined);
   if (member?.latch.version === undefined) return [];
@@ -208,7 +214,7 @@ function unsupported(o: Observed): readonly string[] {
   return [...lacking, ...tracing, ...gatesToCome(o, extraGatesIn(variables))];
 }
 
-/** An earlier operator has left them out. No member restarts only because the operator is new. */
+/** A note on members that lack feature gates, which an earlier operator has left out. No member restarts only because the operator is new. */
 function gatesToCome(o: Observed, gates: readonly string[]): readonly string[] {
   const without = o.members.filter(
     ({ ticket }) => ticket !== undefined && gates.some((gate) => !extraGatesIn(ticket.data).includes(gate)),
@@ -217,7 +223,7 @@ function gatesToCome(o: Observed, gates: readonly string[]): readonly string[] {
   return [`The feature gates for etcd.extraArgs reach ${namesOf(without)} with the next restart.`];
 }
 
-/** Names only: `status.members` says what is wrong with each member. */
+/** The condition Degraded. It only names unhealthy members: `status.members` says what is wrong with each. */
 function degraded(o: Observed, failure: Failure | undefined): Verdict {
   const sick = presumedVoters(o).filter((m) => !isHealthy(m));
   const unhealthy = sick.length === 0 ? [] : [`Not healthy: ${namesOf(sick)}.`];
@@ -231,7 +237,7 @@ function degraded(o: Observed, failure: Failure | undefined): Verdict {
   return alarmed(o, 'True') ?? { status: 'False', reason: 'AllHealthy', message: allHealthy(o) };
 }
 
-/** Of voters that another tool added, the operator knows only the entry in the membership list. */
+/** The message of Degraded=False. Of voters that another tool added, the operator knows only the entry in the membership list. */
 const allHealthy = (o: Observed): string =>
   o.foreign.some((m) => !m.isLearner)
     ? 'All voters that this operator created are healthy. The others are unknown.'
@@ -240,7 +246,7 @@ const allHealthy = (o: Observed): string =>
 // Whether the schedules of a cluster take their snapshots.
 // Danger avoided: snapshots have failed for weeks, and everybody notices when one is needed.
 
-/** Undefined without a schedule. Each schedule of the cluster must have a recent snapshot. */
+/** The condition BackedUp for the snapshot schedules: each must have a recent snapshot. Undefined without a schedule. */
 export function backedUp({ now, schedules = [] }: Observed): Verdict | undefined {
   if (schedules.length === 0) return undefined;
   const rejected = schedules.find(({ isRejected }) => isRejected);
@@ -274,7 +280,7 @@ function whyLate({ name, lastSnapshot }: ScheduleFacts): Verdict {
   return { status: 'False', reason: 'SnapshotTooOld', message };
 }
 
-/** The newest one of all schedules. */
+/** `status.lastSnapshot`: the newest snapshot of all schedules. */
 export function lastSnapshot({ schedules = [] }: Observed): EtcdClusterStatus['lastSnapshot'] {
   const [newest] = schedules.flatMap(({ lastSnapshot }) => lastSnapshot ?? []).toSorted((a, b) => b.at - a.at);
   return newest && { name: newest.name, time: rfc3339(newest.at) };

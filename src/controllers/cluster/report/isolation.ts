@@ -11,6 +11,7 @@ import { wantedTLS } from '../desired/tls.ts';
 import type { Observed } from '../observed/observed.ts';
 import type { Warning } from './warnings.ts';
 
+/** A known vulnerability of etcd, with the reason and texts of its warning. */
 interface Exposure {
   readonly vulnerability: Vulnerability;
   readonly reason: Reason;
@@ -18,7 +19,7 @@ interface Exposure {
   readonly cause: string;
 }
 
-/** The worst first. The status has room for five warnings, so it names only the first of these that applies. One upgrade ends all. */
+/** Vulnerabilities that expose keys, the worst first. The status has room for five warnings, so it names only the first that applies. One upgrade ends all. */
 const keyExposures: readonly Exposure[] = [
   {
     vulnerability: 'NestedTransaction',
@@ -40,6 +41,7 @@ const keyExposures: readonly Exposure[] = [
   },
 ];
 
+/** The vulnerability that lets users watch keys of others. */
 const watchExposure: Exposure = {
   vulnerability: 'OpenEndedWatch',
   reason: 'WatchesLeak',
@@ -47,6 +49,7 @@ const watchExposure: Exposure = {
   cause: 'a user who can read one key can watch all keys after that key',
 };
 
+/** Warns of an open peer port and of vulnerable etcd versions, which let users exceed their permissions. */
 export function isolationWarnings(o: Observed): readonly Warning[] {
   if (!wantsAuth(o) && !isAuthOn(o)) return [];
   const versions = voterVersions(o);
@@ -54,6 +57,7 @@ export function isolationWarnings(o: Observed): readonly Warning[] {
   return [openPeerPort(o), worst, warningOf(watchExposure, versions)].filter((warning) => warning !== undefined);
 }
 
+/** The warning if one of these versions has the vulnerability. */
 function warningOf(
   { vulnerability, reason, impact, cause }: Exposure,
   versions: readonly string[],
@@ -70,7 +74,10 @@ function warningOf(
   };
 }
 
-/** etcd checks no user for raft messages. On the way to https, a member listens with http until its second restart. */
+/**
+ * Warns while members accept peers without TLS: etcd checks no user for raft messages. On the way to https, a member listens with http until its second
+ * restart.
+ */
 function openPeerPort(o: Observed): Warning | undefined {
   const isWanted = wantedTLS(o.cluster.spec).peer === 'On';
   if (isWanted && o.members.every((m) => m.pod === undefined || currentTLS(m).peer === 'On')) return undefined;

@@ -14,7 +14,7 @@ import type { Observed } from '../observed/observed.ts';
 export const memberStatuses = (o: Observed): MemberStatus[] =>
   o.members.filter((m) => !hasLeft(o, m)).map((m) => memberStatus(o, m));
 
-/** No member any more: only the kept PVC of a removed member exists, or only a ticket. */
+/** Whether it is no member any more: only the kept PVC of a removed member exists, or only a ticket. */
 const hasLeft = (o: Observed, m: Member): boolean =>
   m.pod === undefined &&
   ((isFormer(o, m) && m.latch.removed !== undefined) ||
@@ -34,12 +34,13 @@ function memberStatus(o: Observed, m: Member): MemberStatus {
   });
 }
 
-/** Of another PVC with the same name, the volume does not count: the data is on the first one. */
+/** The PersistentVolume with the member's data. That of another PVC with the same name does not count: the data is on the first one. */
 const volumeOf = ({ claim, latch }: Member, before: MemberStatus | undefined): string | undefined =>
   latch.claimUID === undefined || latch.claimUID === claim?.uid
     ? (claim?.volumeName ?? before?.volume)
     : before?.volume;
 
+/** Role, leadership and health of a member, for its status. */
 function stateOf(o: Observed, m: Member) {
   const role = roleOf(o, m);
   const healthy = role !== 'removed' && isHealthy(m);
@@ -58,11 +59,12 @@ function whyUnhealthy(o: Observed, m: Member, role: MemberRole): string {
   return m.pod?.deleting === true ? `${removed}; ${fullTroubleOf(o, m)}` : removed;
 }
 
-/** While a member does not answer, the status keeps its last version. */
+/** The version that the member reports. While it does not answer, the status keeps the last one. */
 const versionOf = (m: Member, before: MemberStatus | undefined) => ({
   version: answerOf(m)?.version ?? before?.version,
 });
 
+/** `dbSize` and `dbSizeInUse` for a member's status, steadied so that small changes cause no write. */
 export function sizesOf(o: Observed, space: Space | undefined, before: MemberStatus | undefined) {
   if (space === undefined) return {};
   return {
@@ -78,6 +80,7 @@ function roleOf(o: Observed, m: Member): MemberRole {
   return hasStarted(m) ? 'learner' : 'joining';
 }
 
+/** The fields of a member's status whose change resets `sinceTime`. */
 const stateKeys = ['role', 'leader', 'healthy', 'version', 'message'] as const;
 type State = { readonly [K in (typeof stateKeys)[number]]?: MemberStatus[K] | undefined };
 const sameState = (a: State, b: State): boolean => stateKeys.every((key) => a[key] === b[key]);

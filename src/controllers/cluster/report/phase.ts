@@ -20,6 +20,7 @@ import type { Plan } from '../plan.ts';
 import { isRefusedForLong, type Failure } from './plan.ts';
 import { standbyStatus, stoppedMembers } from './standby/standby.ts';
 
+/** `status.phase`: the first phase whose predicate applies. */
 export const phaseOf = (o: Observed, plan: Plan, failure?: Failure): Phase =>
   phases.find((phase) => (isCopy(o) ? toCopy : applies)[phase](o, plan, failure)) ?? 'Healthy';
 
@@ -55,12 +56,14 @@ const toCopy: Applies = {
   Waiting: (_, plan) => plan.kind === 'wait' && !isOnPurpose(plan),
 };
 
+/** Whether the plan's reason is one that the user has asked for. */
 const isOnPurpose = ({ reason }: Plan): boolean => natureOf(reason) === 'purpose';
 
+/** Whether any member or volume does not have the current spec yet. */
 const isBehindSpec = (o: Observed): boolean =>
   membersBehind(o).length > 0 || presumedVoters(o).some((m) => volumeShortfall(o, m) !== undefined);
 
-/** Until each of the first members has started. A first member that is lost later does not bring this phase back. */
+/** Whether some first member is yet to start. A first member that is lost later does not bring this phase back. */
 function isBeingCreated(o: Observed): boolean {
   if (latchedClusterID(o) === undefined) return true;
   const first = o.cluster.status?.bootstrap?.members ?? [];
@@ -69,7 +72,7 @@ function isBeingCreated(o: Observed): boolean {
 
 // `status.rollout`.
 
-/** `member` restarts now. The name stays until the member is back. `snapshot`: the EtcdSnapshot that the operator creates now. */
+/** `status.rollout`. `member` restarts now; the name stays until the member is back. `snapshot`: the EtcdSnapshot that the operator creates now. */
 export function rolloutStatus(o: Observed, snapshot?: string): EtcdClusterStatus['rollout'] {
   const voters = presumedVoters(o);
   const behind = voters.filter((m) => isOutdated(o, m));

@@ -19,6 +19,7 @@ const kinds = { act: 'Act', wait: 'Wait', stalled: 'Stalled', settled: 'Settled'
   PlanKind
 >;
 
+/** `status.plan`: the plan's reason and texts, with up to five other waits and warnings in `also`. */
 export function planStatus(o: Reported, plan: Plan, failure?: Failure, warnings: readonly Warning[] = []): PlanStatus {
   const { kind, reason } = plan;
   const waits = plan.held.filter((held) => held.reason !== reason && !isExplainedBy(plan, held));
@@ -38,6 +39,7 @@ export function planStatus(o: Reported, plan: Plan, failure?: Failure, warnings:
 
 type Words = Pick<PlanStatus, 'message' | 'next' | 'action'>;
 
+/** The texts of `status.plan`, shortened. Those of a refusal or failure replace the plan's own. */
 function wordsOf(plan: Plan, failure: Failure | undefined): Words {
   const { message, next, action } = { next: undefined, action: undefined, ...plan };
   const refusal = refusalOf(failure);
@@ -48,6 +50,7 @@ function wordsOf(plan: Plan, failure: Failure | undefined): Words {
   });
 }
 
+/** An entry of `status.plan.also`. */
 const alsoStatus = ({ reason, message, action }: Held | Warning) =>
   withoutUndefined<NonNullable<PlanStatus['also']>[number]>({
     reason,
@@ -55,11 +58,11 @@ const alsoStatus = ({ reason, message, action }: Held | Warning) =>
     action: short(action, longestInSchema),
   });
 
-/** A failure that ends by itself is in no condition, so its words stay whole here. */
+/** The text `next` after a failure. One that ends by itself is in no condition, so its message stays whole here. */
 const nextAttempt = ({ message, degrades }: Failure): string =>
   short(retrying(message), degrades ? longest : longestInSchema);
 
-/** `message` has the answer of Kubernetes, possibly cut off. `kubectl get -o wide` shows it. */
+/** The texts if Kubernetes refuses a step. `message` has its answer, possibly cut off; `kubectl get -o wide` shows it. */
 const refusalOf = (failure: Failure | undefined): Words | undefined =>
   isRefusal(failure)
     ? {
@@ -69,7 +72,7 @@ const refusalOf = (failure: Failure | undefined): Words | undefined =>
       }
     : undefined;
 
-/** Kubernetes speaks of a Pod, and the user has written an EtcdCluster. The phrases are those of its admission plugins. */
+/** Maps phrases of the admission plugins to the spec field to correct: Kubernetes speaks of a Pod, and the user has written an EtcdCluster. */
 const fieldsBehind: readonly (readonly [RegExp, string])[] = [
   [/no PriorityClass with name/, 'Create the PriorityClass, or correct `spec.pod.priorityClassName`'],
   [/RuntimeClass "[^"]*" not found/, 'Create the RuntimeClass, or correct `spec.pod.runtimeClassName`'],
@@ -87,25 +90,26 @@ const whatToFix = (refusal: string): string =>
   fieldsBehind.find(([phrase]) => phrase.test(refusal))?.[1] ??
   'Fix what Kubernetes names: the spec, a quota, a policy or a missing permission';
 
-/** Without `pods "x" is forbidden`, because the step has named the object already. The cause then has more room. */
+/** The cause in a refusal of Kubernetes, without `pods "x" is forbidden`: the step has named the object already, and the cause then has more room. */
 export const causeIn = (refusal: string): string =>
   withoutUnusable(refusal).replace(/: \S+ "[^"]+" is (forbidden|invalid): /, ': ');
 
 const longest = 200;
+/** The most characters that the CRD allows in a text of the plan. */
 export const longestInSchema = 1024;
 
-/** The operator's own texts are short enough. This cuts off only long quotes of Kubernetes or etcd. Commands stay whole. */
+/** Truncates a text for the status. The operator's own are short enough, so this cuts off only long quotes of Kubernetes or etcd. Commands stay whole. */
 export function short(text: string, length?: number): string;
 export function short(text: string | undefined, length?: number): string | undefined;
 export function short(text: string | undefined, length = longest): string | undefined {
   return text && truncated(text, length);
 }
 
-/** The wait for a replacement already says what the replacement lacks. */
+/** Whether another wait makes this one redundant: the wait for a replacement already says what the replacement lacks. */
 const isExplainedBy = ({ held, reason }: Plan, { reason: other }: Held): boolean =>
   other === 'WaitingForMembers' && [reason, ...held.map((h) => h.reason)].includes('WaitingForReplacement');
 
-/** A plan enters the history when another plan replaces it. */
+/** `status.history`: the last 20 plans. A plan enters it when another one replaces it. */
 export function history(o: Reported, plan: Plan): PastPlan[] {
   const { plan: before, history: past = [] } = o.cluster.status ?? {};
   if (before === undefined || (before.kind === kinds[plan.kind] && before.reason === plan.reason)) return [...past];
@@ -118,7 +122,7 @@ export function history(o: Reported, plan: Plan): PastPlan[] {
 /** Reasons of waits that need attention, so their Event is a Warning. */
 const alarming = new Set(['MemberDown']);
 
-/** Why Kubernetes or etcd refuses an act. Undefined also where this ends by itself. */
+/** The reason of Degraded=True, such as why Kubernetes or etcd refuses an act. Undefined for unhealthy members, and where a failure ends by itself. */
 const refusal = (status: EtcdClusterStatus | undefined): string | undefined => {
   const degraded = status?.conditions?.find(({ type, status }) => type === 'Degraded' && status === 'True');
   return degraded?.reason === 'MembersUnhealthy' ? undefined : degraded?.reason;
@@ -131,7 +135,7 @@ export const isNews = (before: EtcdClusterStatus | undefined, status: EtcdCluste
 const headline = (status: EtcdClusterStatus | undefined): string =>
   [status?.plan?.kind, status?.plan?.reason].join(' ');
 
-/** An Event has the words of the plan: the impact, what happens next, and what the user must do. */
+/** The Event for a plan: the impact, what happens next, and what the user must do. */
 export function eventOf(status: EtcdClusterStatus, { kind, reason, message }: Plan): Told {
   const isWarning = kind === 'stalled' || alarming.has(reason) || refusal(status) !== undefined;
   const words = [status.plan?.message ?? message, status.plan?.next, status.plan?.action];
@@ -142,7 +146,7 @@ export function eventOf(status: EtcdClusterStatus, { kind, reason, message }: Pl
   };
 }
 
-/** One for a new plan, and one for each new warning. */
+/** The Events for a change of the status: one for a new plan, and one for each new warning. */
 export function eventsOf(
   before: EtcdClusterStatus | undefined,
   status: EtcdClusterStatus,
@@ -157,26 +161,27 @@ export function eventsOf(
 
 // Why the last act failed, and whether Kubernetes refuses the step in a way that does not end by itself.
 
+/** Why the last act failed. */
 export interface Failure {
   readonly reason: string;
-  /** The words of Kubernetes or etcd. */
+  /** The error message of Kubernetes or etcd. */
   readonly message: string;
   /** The failure does not end by itself, so `Degraded` shows it. */
   readonly degrades: boolean;
 }
 
-/** For example a quota, an admission policy, or a PriorityClass that does not exist. */
+/** Whether Kubernetes refuses the step as forbidden or invalid: for example a quota, an admission policy, or a PriorityClass that does not exist. */
 const isRefusal = (failure: Failure | undefined): failure is Failure =>
   failure?.degrades === true && ['Forbidden', 'Invalid'].includes(failure.reason);
 
-/** Some refusals end within seconds: a new namespace has no ServiceAccount at first. */
+/** Whether Kubernetes has refused the same act for a minute. Some refusals end within seconds: a new namespace has no ServiceAccount at first. */
 export function isRefusedForLong({ cluster, now }: Observed, plan: Plan, failure: Failure | undefined): boolean {
   const before = cluster.status?.plan;
   const isSame = before?.kind === 'Act' && before.reason === plan.reason;
   return isRefusal(failure) && isSame && now - milliseconds(before.sinceTime) >= 60_000;
 }
 
-/** The plan where a rule throws. */
+/** The stalled plan that is reported when a rule throws. */
 export function faultPlan(error: unknown): Plan {
   const words = error instanceof Error ? error.message : String(error);
   const action = 'Report this fault with the log of the operator.';

@@ -16,7 +16,7 @@ import { isHibernated } from '../assess/wanted.ts';
 import type { Observed } from '../observed/observed.ts';
 import { quorum } from '../rules/quorum/quorum.ts';
 
-/** Undefined while the cluster has a quorum, or can get it back without a person. No Pod can copy data from memory. */
+/** `status.quorumLoss`. Undefined while the cluster has a quorum, or can get it back without a person. Also if all data is in memory, which no Pod can copy. */
 export function quorumLoss(o: Observed): QuorumLossStatus | undefined {
   if (isHibernated(o) || quorum.decide(o)?.reason !== 'QuorumLost') return undefined;
   if (presumedVoters(o).every((m) => isInMemory(o, m))) return undefined;
@@ -35,7 +35,7 @@ export function quorumLoss(o: Observed): QuorumLossStatus | undefined {
 
 type Survivor = QuorumLossStatus['survivors'][number];
 
-/** After a restart, a member without quorum answers no client. What it answered before is still true. */
+/** A survivor with its last known raft index. After a restart, a member without quorum answers no client, but what it answered before is still true. */
 function survivor(o: Observed, name: string): Survivor {
   const m = o.members.find((each) => each.name === name);
   const before = o.cluster.status?.quorumLoss?.survivors.find((each) => each.name === name);
@@ -48,7 +48,7 @@ const namesIn = ({ survivors, away, lost }: Omit<QuorumLossStatus, 'sinceTime'>)
   lost,
 ];
 
-/** The last recovery gets its result when the first new member runs. */
+/** `status.recoveries`. The last recovery gets its result when the first new member runs. */
 export function recoveriesOf(o: Observed): EtcdClusterStatus['recoveries'] {
   const { recoveries, bootstrap } = o.cluster.status ?? {};
   const last = recoveries?.at(-1);
@@ -58,7 +58,7 @@ export function recoveriesOf(o: Observed): EtcdClusterStatus['recoveries'] {
   return [...recoveries.slice(0, -1), { ...last, newClusterID, ...sourceOf(o, bootstrap) }];
 }
 
-/** Whose data the new cluster has. Nothing after the restore of a snapshot. */
+/** Whose data the new cluster has, and up to which index. Empty after the restore of a snapshot. */
 function sourceOf(o: Observed, bootstrap: BootstrapStatus | undefined): Pick<RecoveryStatus, 'survivor' | 'lastIndex'> {
   const survivor = bootstrap && survivorOf(o, bootstrap);
   const first = o.members.find(({ name }) => name === bootstrap?.members[0]);
@@ -66,10 +66,10 @@ function sourceOf(o: Observed, bootstrap: BootstrapStatus | undefined): Pick<Rec
   return { ...(survivor && { survivor }), ...(index && { lastIndex: Number(index) }) };
 }
 
-/** Rounded down, so that writes to etcd rarely change the status. */
+/** The highest raft index is rounded down to a multiple of this, so that writes to etcd rarely change the status. */
 const indexStep = 1_000_000;
 
-/** For a later restore, when possibly no member answers any more. */
+/** The highest raft index ever seen, rounded down. It is kept for a later restore, when possibly no member answers any more. */
 export function highestRaftIndex({ cluster, members }: Observed): number | undefined {
   const seen = members.map((m) => Math.floor((answerOf(m)?.raftIndex ?? 0) / indexStep) * indexStep);
   const highest = Math.max(cluster.status?.highestRaftIndex ?? 0, ...seen);

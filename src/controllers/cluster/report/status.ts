@@ -73,6 +73,7 @@ export function statusOf(o: Observed, plan: Plan, failure?: Failure): EtcdCluste
   });
 }
 
+/** `status.step`: the kind of the act's first step, the targets of all, and since when they are planned. */
 function openStep(o: Observed, plan: Plan): StepStatus | undefined {
   if (plan.kind !== 'act') return undefined;
   const kind = plan.steps[0].kind;
@@ -82,7 +83,7 @@ function openStep(o: Observed, plan: Plan): StepStatus | undefined {
   return { kind, target, sinceTime: isSame ? before.sinceTime : rfc3339(o.now) };
 }
 
-/** Which etcd cluster this is. After the start of the first member, only the restore of a snapshot changes that. */
+/** The status fields that say which etcd cluster this is. After the start of the first member, only the restore of a snapshot changes that. */
 function identity(o: Observed, plan: Plan): Identity {
   const { bootstrap, restore, recoveries } = o.cluster.status ?? {};
   const before = { clusterID: latchedClusterID(o), bootstrap, restore, recoveries: recoveriesOf(o) };
@@ -92,7 +93,10 @@ function identity(o: Observed, plan: Plan): Identity {
   return first?.kind === 'RecordBootstrap' ? { ...before, ...chosenAgain(o, first.bootstrap) } : before;
 }
 
-/** A recovery can begin again, with another version. The CRD accepts that only together with a change of the recovery: it gets a later time. */
+/**
+ * The identity fields after a new bootstrap record. A recovery can begin again, with another version. The CRD accepts that only together with a change
+ * of the recovery: it gets a later time.
+ */
 function chosenAgain({ cluster, now }: Observed, bootstrap: Identity['bootstrap']): Identity {
   const { bootstrap: { startTime, survivors } = {}, recoveries = [] } = cluster.status ?? {};
   if (startTime === undefined) return { bootstrap };
@@ -109,25 +113,30 @@ const replaced = (
   recoveries: EtcdClusterStatus['recoveries'] = [],
 ): Identity => ({ bootstrap, recoveries: [...recoveries, recovery].slice(-16) });
 
+/** The status fields that say which etcd cluster this is, and where its data came from. */
 type Identity = {
   readonly [K in 'clusterID' | 'bootstrap' | 'restore' | 'recoveries']?: EtcdClusterStatus[K] | undefined;
 };
 
+/** `status.check`: the running CheckPerformance, as the plan records it or else unchanged. */
 function checkNote({ cluster }: Observed, plan: Plan): EtcdClusterStatus['check'] {
   const first = firstStep(plan);
   return first?.kind === 'RecordCheck' ? first.note : cluster.status?.check;
 }
 
+/** The minor to which the plan enables a downgrade. */
 function plannedDowngrade(plan: Plan): string | undefined {
   const first = firstStep(plan);
   return first?.kind === 'EnableDowngrade' ? first.version : undefined;
 }
 
+/** The name of the EtcdSnapshot that the plan creates. */
 function plannedSnapshot(plan: Plan): string | undefined {
   const first = firstStep(plan);
   return first?.kind === 'CreateSnapshot' ? first.snapshot.metadata?.name : undefined;
 }
 
+/** The name of the member that the plan restarts. */
 export const plannedRestart = (plan: Plan): string | undefined =>
   plan.kind === 'act' && plan.reason === 'RestartingMember' ? targetOf(plan.steps[0]) : undefined;
 
@@ -144,6 +153,7 @@ function counts(o: Observed) {
   };
 }
 
+/** `version`, the oldest that runs, and `targetVersion`. */
 function versions(o: Observed) {
   const running = o.members.map((m) => answerOf(m)?.version).filter((v) => v !== undefined);
   return {
@@ -153,17 +163,19 @@ function versions(o: Observed) {
   };
 }
 
+/** When the next maintenance window opens. Undefined while one is open, or none ever opens. */
 function nextWindowTime(o: Observed): string | undefined {
   const until = closedNow(o)?.until;
   return until === undefined ? undefined : rfc3339(until);
 }
 
-/** Undefined, not empty: `kubectl describe` then leaves the field out. */
+/** `status.alarms`. Undefined, not empty, without an alarm: `kubectl describe` then leaves the field out. */
 function alarms(o: Observed): string[] | undefined {
   const found = alarmsInWords(o);
   return found.length === 0 ? undefined : found.slice(0, 32);
 }
 
+/** The status fields for database size, quota and volume size. */
 function sizes(o: Observed) {
   const answers = o.members.map(answerOf).filter((a) => a !== undefined);
   const { status } = o.cluster;
@@ -178,8 +190,8 @@ function sizes(o: Observed) {
 }
 
 /**
- * Admission lets users set `storage.size` back to this. The smallest volume counts: no database is larger than its quota there, because one
- * alarm stops the writes of all members.
+ * The size of the smallest volume of a voter. Admission lets users set `storage.size` back to this. The smallest volume counts: no database is larger
+ * than its quota there, because one alarm stops the writes of all members.
  */
 function volumeSize(o: Observed): string | undefined {
   const sizes = presumedVoters(o).flatMap(({ claim }) =>
@@ -188,12 +200,12 @@ function volumeSize(o: Observed): string | undefined {
   return sizes.length === 0 ? undefined : exactBytes(Math.min(...sizes));
 }
 
-/** Undefined until clients are let in for the first time: `awaitsAuth` relies on that. */
+/** `status.auth`. Undefined until clients are let in for the first time: `awaitsAuth` relies on that. */
 function authStatus(o: Observed): EtcdClusterStatus['auth'] {
   if (latchedClusterID(o) === undefined || awaitsAuth(o)) return undefined;
   if (o.auth !== undefined) return { enabled: isAuthOn(o) };
   if (o.members.some(({ answer }) => answer.asksForUser === true)) return { enabled: true };
-  // Without https, nothing would correct an old word.
+  // Without https, nothing would correct a stale value.
   return o.members.some((m) => currentTLS(m).client !== 'Off') ? o.cluster.status?.auth : undefined;
 }
 
@@ -213,7 +225,7 @@ function integrityStatus(o: Observed): Integrity | undefined {
   return Object.keys(integrity).length === 0 ? undefined : integrity;
 }
 
-/** The operator remembers the comparison only as long as there is a reason for it. */
+/** Time and hashes of the last data comparison. The operator remembers it only as long as there is a reason for it. */
 function lastComparison({ comparison, members }: Observed): Pick<Integrity, 'comparedTime' | 'members'> {
   const found = members.flatMap(({ name, pod }) => {
     const hash = comparison?.hashes[pod?.containerID ?? ''] ?? '';
@@ -254,17 +266,18 @@ const keptForUsers =
   'Clients keep https while authentication is on in etcd. To turn it off, set spec.auth.enabled to false.';
 const bothWork = 'Clients can use http and https. Set spec.tls.client.mode to Require when all clients use https.';
 
-/** The URL that works now. If both schemes work, the one that the spec asks for. */
+/** The URL scheme that works for clients now. If both work, the one that the spec asks for. */
 function schemeOf(members: readonly { readonly client: string }[], wanted: string): 'http:' | 'https:' {
   const isOff = ({ client }: { readonly client: string }) => client === 'Off';
   if (members.some(({ client }) => client === 'Require')) return 'https:';
   return wanted === 'Off' || members.some(isOff) ? 'http:' : 'https:';
 }
 
-/** `Changing`: members differ, or have only the first step. */
+/** The TLS mode of all members, as the API names it. `Changing`: members differ, or have only the first step. */
 function common(modes: readonly string[]): string {
   const [mode = 'Off', ...others] = new Set(modes);
   return others.length > 0 ? 'Changing' : (words[mode] ?? mode);
 }
 
+/** The names of internal TLS modes in the status. */
 const words: Readonly<Record<string, string>> = { Off: 'Disabled', Ready: 'Changing', On: 'Require' };

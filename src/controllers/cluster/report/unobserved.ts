@@ -7,12 +7,14 @@ import { stalled } from '../gates/rule.ts';
 import type { Plan } from '../plan.ts';
 import { history, planStatus } from './plan.ts';
 
+/** Plan and status for a cluster that the operator cannot observe. */
 export interface Unobserved {
   readonly decided: Plan;
   /** The last status, without what is possibly no longer true. */
   readonly status: EtcdClusterStatus;
 }
 
+/** Why the cluster is not observed, with the texts for plan and conditions. */
 interface Cause {
   readonly reason: Reason;
   readonly message: string;
@@ -24,7 +26,10 @@ interface Cause {
   readonly unknown: string;
 }
 
-/** `now` in milliseconds. `refusal`: the words of the API server. They begin with verb and kind, so a message that is cut off still has them. */
+/**
+ * The report if the operator lacks a permission. `now` in milliseconds. `refusal`: the message of the API server. It begins with verb and kind, so a
+ * message that is cut off still has them.
+ */
 export function forbidden(cluster: EtcdCluster, now: number, refusal: string): Unobserved {
   const words = refusal.replace(/\.$/, '');
   return unobserved(cluster, now, {
@@ -38,7 +43,7 @@ export function forbidden(cluster: EtcdCluster, now: number, refusal: string): U
   });
 }
 
-/** `refusal`: which objects exceed which limit. */
+/** The report if the namespace has more objects than the operator reads. `refusal`: which objects exceed which limit. */
 export function tooManyObjects(cluster: EtcdCluster, now: number, refusal: string): Unobserved {
   const message = `The operator changes and repairs nothing, because ${refusal}.`;
   return unobserved(cluster, now, {
@@ -51,6 +56,7 @@ export function tooManyObjects(cluster: EtcdCluster, now: number, refusal: strin
   });
 }
 
+/** The report for a new cluster in a namespace that has reached its limit of `max` EtcdClusters. */
 export function tooManyClusters(cluster: EtcdCluster, now: number, max: number): Unobserved {
   const message = `The operator does not create this cluster, because the namespace has reached its limit of ${String(max)} EtcdClusters.`;
   return unobserved(cluster, now, {

@@ -12,12 +12,14 @@ import type { Observed } from '../observed/observed.ts';
 import { isolationWarnings } from './isolation.ts';
 import { servicesNotMoved, sourceWroteOn } from './standby/switch.ts';
 
+/** A lasting risk that blocks nothing, with what the user can do. */
 export interface Warning {
   readonly reason: Reason;
   readonly message: string;
   readonly action: string;
 }
 
+/** The checks that produce warnings, in the order in which the status lists them. */
 const checks: readonly ((o: Observed) => Warning | readonly Warning[] | undefined)[] = [
   sourceWroteOn,
   servicesNotMoved,
@@ -34,6 +36,7 @@ const checks: readonly ((o: Observed) => Warning | readonly Warning[] | undefine
 
 export const warningsOf = (o: Observed): readonly Warning[] => checks.flatMap((check) => check(o) ?? []);
 
+/** Warns of an early patch of etcd 3.4, which cannot bump the revision in a restore. */
 function earlyPatch(o: Observed): Warning | undefined {
   const version = voterVersions(o).find((each) => !canJump(each));
   if (version === undefined) return undefined;
@@ -59,7 +62,7 @@ function tracingWithoutCA(o: Observed): Warning | undefined {
   };
 }
 
-/** The only case in which a password travels without TLS. */
+/** Warns that the feeder sends the source's password over http: the only case in which a password travels without TLS. */
 function plainPassword({ standby }: Observed): Warning | undefined {
   if (standby?.state?.source?.isPasswordPlain !== true) return undefined;
   return {

@@ -1,4 +1,4 @@
-// What the status says about a copy. The operator asks no member of a copy, so all comes from the feeder and from Kubernetes. Pure.
+// The status of a standby. The operator asks none of its members, so all comes from the feeder and from Kubernetes. Pure.
 import type { Verdict } from '../../../../crd/conditions.ts';
 import type {
   EtcdClusterStatus,
@@ -38,12 +38,13 @@ import type { Failure } from '../plan.ts';
 
 const stepsOf = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
 
-/** The plan chooses other members. */
+/** Whether the plan rebuilds the standby with other members. */
 function beginsAgain({ cluster }: Observed, plan: Plan): boolean {
   const [first] = stepsOf(plan);
   return first?.kind === 'RecordBootstrap' && first.bootstrap.members[0] !== cluster.status?.bootstrap?.members[0];
 }
 
+/** `status.standby`: phase, feeder, source and replication progress. */
 export function standbyStatus(o: Observed, plan: Plan): StandbyStatus | undefined {
   const { standby, cluster } = o;
   if (standby === undefined || isOver(o, standby)) return undefined;
@@ -54,6 +55,7 @@ export function standbyStatus(o: Observed, plan: Plan): StandbyStatus | undefine
   return withoutUndefined<StandbyStatus>({ ...always, ...ofSource(o), ...(beginsAgain(o, plan) ? {} : ofCopy(o)) });
 }
 
+/** Whether the cluster has taken over, `spec.standby` is removed, and nothing is left of the feeder. */
 const isOver = (o: Observed, standby: StandbyFacts): boolean =>
   !isCopy(o) && o.cluster.spec.standby === undefined && feederRemains(o, standby).length === 0;
 
@@ -64,12 +66,13 @@ function phaseOf(o: Observed, { phase }: StandbyFacts, plan: Plan): StandbyPhase
   return phase === 'Copying' && followAll(o) && copyMembers(o).every(hasStarted) ? 'Following' : phase;
 }
 
-/** Of the source that the PVCs have a copy of, also while the URLs lead to another one. */
+/** The status fields about the source whose data the PVCs have, also while the URLs lead to another one. */
 function ofSource(o: Observed) {
   const { sourceClusterID, sourceVersion, sourceRevision, sourceTerm } = o.cluster.status?.standby ?? {};
   return sourceNow(o) ?? { sourceClusterID, sourceVersion, sourceRevision, sourceTerm };
 }
 
+/** The source fields as the feeder reports them now. Undefined if it sees no source, or another one. */
 function sourceNow(o: Observed) {
   const { source } = o.standby?.state ?? {};
   if (source === undefined) return undefined;
@@ -78,7 +81,7 @@ function sourceNow(o: Observed) {
   return {
     sourceClusterID: clusterID,
     sourceVersion: source.version,
-    // The feeder looks at the source once a second, and feeds all the time.
+    // The feeder polls the source once a second, and replicates all the time.
     sourceRevision: Math.max(Number(source.revision), isHalted(o) ? 0 : Number(copyState(o)?.revision ?? 0)),
     sourceTerm: Math.max(Number(source.term), term),
   };
@@ -86,6 +89,7 @@ function sourceNow(o: Observed) {
 
 const isHalted = ({ standby }: Observed): boolean => standby?.state?.halt !== undefined;
 
+/** The status fields about the members' revision, their lag, and the last comparison. */
 function ofCopy(o: Observed) {
   const before = o.cluster.status?.standby;
   const { compared, completeTime } = copyState(o) ?? {};
@@ -101,6 +105,7 @@ function ofCopy(o: Observed) {
 const inSeconds = (time: string | undefined): string | undefined =>
   time === undefined ? undefined : rfc3339(milliseconds(time));
 
+/** How many revisions the members lag behind the source. Undefined while the source's revision is not reliably known. */
 function behindOf(o: Observed): number | undefined {
   const [{ source, trouble } = {}, revision] = [o.standby?.state, followedRevision(o)];
   if (source === undefined || revision === undefined || source.clusterID !== baseOf(o)?.clusterID) return undefined;
@@ -108,9 +113,10 @@ function behindOf(o: Observed): number | undefined {
   return isSeen ? Math.max(0, Number(source.revision) - revision) : undefined;
 }
 
+/** Status fields that replace those of an ordinary cluster. */
 type Overlay = { readonly [K in keyof EtcdClusterStatus]?: EtcdClusterStatus[K] | undefined };
 
-/** The fields that would describe a cluster without quorum. */
+/** Replaces, for a standby, the status fields that would describe a cluster without quorum. */
 export function statusOfCopy(o: Observed, plan: Plan): Overlay {
   if (!isCopy(o)) return {};
   const members = beginsAgain(o, plan) ? [] : copyMembers(o);
@@ -129,7 +135,7 @@ export function statusOfCopy(o: Observed, plan: Plan): Overlay {
   };
 }
 
-/** The PVCs can be deleted during a switch. */
+/** The cluster ID on the PVCs, or else the one in the status: the PVCs can be deleted during a switch. */
 const clusterIDOf = ({ cluster }: Observed, members: readonly Member[]): string | undefined =>
   members.flatMap(({ latch }) => latch.clusterID ?? [])[0] ??
   (members.length === 0 ? undefined : cluster.status?.clusterID);
@@ -158,6 +164,7 @@ function memberStatus(o: Observed, m: Member): MemberStatus {
   });
 }
 
+/** The database sizes of a member, as the feeder reports them. */
 const spaceOf = (o: Observed, m: Member) => copyState(o)?.members.find(({ name }) => name === m.name)?.space;
 
 const statusBefore = ({ cluster }: Observed, m: Member): MemberStatus | undefined =>
@@ -176,6 +183,7 @@ export const stoppedMembers = (o: Observed): readonly Member[] =>
 
 const verdict = (status: Verdict['status'], reason: string, message: string): Verdict => ({ status, reason, message });
 
+/** Available, UpToDate and Degraded for a standby; empty for other clusters. */
 export function conditionsOfCopy(o: Observed, failure: Failure | undefined): Record<string, Verdict> {
   if (!isCopy(o)) return {};
   const stopped = stoppedMembers(o);

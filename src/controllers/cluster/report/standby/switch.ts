@@ -14,6 +14,7 @@ import type { Step } from '../../steps/step.ts';
 const stepsOf = (plan: Plan): readonly Step[] => (plan.kind === 'act' ? plan.steps : []);
 const recordedSwitch = (plan: Plan) => stepsOf(plan).find((step) => step.kind === 'RecordSwitch');
 
+/** `status.switch`: the planned or present record, with the source's revision if it has accepted writes after the takeover. */
 export function switchStatus(o: Observed, plan: Plan): SwitchStatus | undefined {
   const note = recordedSwitch(plan)?.note ?? o.cluster.status?.switch;
   if (note?.takeoverTime === undefined) return note;
@@ -21,7 +22,7 @@ export function switchStatus(o: Observed, plan: Plan): SwitchStatus | undefined 
   return late === undefined ? note : { ...note, lateRevision: late };
 }
 
-/** Absent for a cluster that is no copy, or has taken over. */
+/** The condition ReadyToSwitch, with all obstacles and manual tasks. Absent for a cluster that is no standby, or has taken over. */
 export function readyToSwitch(o: Observed, plan: Plan): { ReadyToSwitch?: Verdict } {
   if (!isCopy(o)) return {};
   if (isSwitchOpen(o) || recordedSwitch(plan) !== undefined)
@@ -36,7 +37,7 @@ export function readyToSwitch(o: Observed, plan: Plan): { ReadyToSwitch?: Verdic
   };
 }
 
-/** After the takeover, no condition ReadyToSwitch says it. */
+/** Warns of Services that cannot be moved after the takeover, when no condition ReadyToSwitch says so any more. */
 export const servicesNotMoved = (o: Observed) =>
   (o.standby?.phase === 'TakenOver' && o.old !== undefined ? serviceObstacles(o) : []).map(({ message, action }) => ({
     reason: 'ServiceNotMoved' as const,
@@ -44,6 +45,7 @@ export const servicesNotMoved = (o: Observed) =>
     action,
   }));
 
+/** Warns that the source has accepted writes after the takeover, which this cluster lacks. */
 export function sourceWroteOn({ cluster: { spec, status } }: Observed) {
   const note = spec.standby && status?.switch;
   const message = note && lateWrites(note);
