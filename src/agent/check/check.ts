@@ -73,7 +73,7 @@ async function write(task: CheckTask, ways: readonly Way[], keyOf: KeyOf, tools:
   });
 }
 
-/** A voter that is down does not prevent the test. */
+/** Waits until each member was tried, and one is connected. A voter that is down does not prevent the test. */
 async function opened(links: readonly Link[], { stopping: signal, patienceMs }: CheckTools): Promise<void> {
   const isTried = ({ isOpen, trouble }: Link): boolean => isOpen || trouble !== undefined;
   for (const end = performance.now() + patienceMs; performance.now() < end; await delay(50, undefined, { signal })) {
@@ -90,7 +90,7 @@ async function missingAt(way: Way, { answered }: Timings, keyOf: KeyOf, { stoppi
   const missing: number[] = [];
   let first = 0;
   for (let end = performance.now() + patienceMs; performance.now() < end; await delay(250, undefined, { signal })) {
-    // Retried until the patience ends. If no member answers, the verdict says so.
+    // Retried until the timeout. If no member answers, the verdict says so.
     await calling(way, answerMs, async (call) => {
       for (; first < answered.length; first += keysAtOnce) {
         const page = { key: keyOf(first), rangeEnd: keyOf(first + keysAtOnce), keysOnly: true };
@@ -105,7 +105,9 @@ async function missingAt(way: Way, { answered }: Timings, keyOf: KeyOf, { stoppi
   return missing.length === 0 ? undefined : missing;
 }
 
-/** At the client port: a NetworkPolicy that lets clients in does not have to open another one. Empty without an answer: only figures are missing then. */
+/**
+ * Gets /metrics at the client port, so a NetworkPolicy that lets clients in need not open another one. Empty without an answer: only figures are missing then.
+ */
 const metricsOf = ({ at, identity }: Way): Promise<string> =>
   fetchPage({ at, port: clientPort, path: '/metrics', identity }, 3_000).catch(() => '');
 

@@ -1,7 +1,7 @@
-// From the times of all writes, and from the histograms of a member, to figures. Pure.
+// Computes throughput and latency statistics from the times of all writes, and from the histograms of a member. Pure.
 import type { Figures } from '../protocol/check-task.ts';
 
-/** Milliseconds since the first write was due. Write n is due at n times the interval. */
+/** When each write was sent and acknowledged, in milliseconds since the first was due. Write n is due at n times the interval. */
 export interface Timings {
   readonly intervalMs: number;
   readonly sent: Float64Array;
@@ -28,7 +28,7 @@ export function figuresOf({ intervalMs, sent, answered }: Timings): Figures {
   };
 }
 
-/** Sorted. */
+/** The values that are numbers, in ascending order. */
 const withoutNaN = (values: Float64Array): Float64Array => values.filter((value) => !Number.isNaN(value)).sort();
 
 const percentile = (sorted: Float64Array, share: number): number => sorted[Math.ceil(sorted.length * share) - 1] ?? 0;

@@ -17,7 +17,7 @@ export interface Load {
   readonly stopping: AbortSignal;
 }
 
-/** Resolves when each write has its answer, or never will. */
+/** Sends puts at a fixed rate. Resolves when each write has its answer, or never will. */
 export async function generate(load: Load): Promise<Timings> {
   const { links, writesPerSecond, durationMs, patienceMs, stopping } = load;
   const intervalMs = 1000 / writesPerSecond;

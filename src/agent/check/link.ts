@@ -9,15 +9,16 @@ import { Connection, type Shared } from '../../etcd/connection.ts';
 import { contextOf, type Identity } from '../../etcd/credentials.ts';
 import type { Endpoint } from '../../etcd/etcd.ts';
 
+/** The address and credentials for connecting to one member. */
 export interface Way {
   readonly at: Endpoint;
   /** For https. */
   readonly identity?: Identity | undefined;
-  /** So one login counts for all members. */
+  /** The login session, so that one login counts for all members. */
   readonly shared?: Shared;
 }
 
-/** Calls that check the cluster ID, and log in if the member asks for a user. */
+/** Runs `use` on a temporary connection. Its calls check the cluster ID, and log in if the member asks for a user. */
 export async function calling<T>({ at, identity, shared }: Way, ms: number, use: (call: () => Call) => Promise<T>) {
   const connection = new Connection(at, identity, {}, shared);
   try {
@@ -29,11 +30,12 @@ export async function calling<T>({ at, identity, shared }: Way, ms: number, use:
 
 const againMs = 100;
 
-/** etcd gives up a write after seven seconds. */
+/** Longer than the seven seconds after which etcd gives up a write. */
 export const answerMs = 10_000;
 
 const unauthenticated = '16';
 
+/** A lightweight HTTP/2 connection that sends puts to one member, and reconnects by itself. */
 export class Link implements Disposable {
   /** Why the last attempt to connect has failed. */
   trouble: unknown;
@@ -88,7 +90,7 @@ export class Link implements Disposable {
     }
   }
 
-  /** The session outlives this, until its calls have their answers. */
+  /** Connects, and resolves when the session must be replaced. The session outlives this, until its calls have their answers. */
   async #whileOpen(): Promise<void> {
     // A member accepts connections before it serves.
     const token = await calling(this.#way, 3_000, async (call) => {

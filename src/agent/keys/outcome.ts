@@ -1,4 +1,4 @@
-// What becomes of each key of the moment, and the count for the status. Values never get there.
+// Decides what becomes of each key of the recovery target, and counts the outcomes for the status. Values never get there.
 // Danger avoided: the restore replaces what a client has written, or brings back what a client has deleted on purpose.
 import { isUtf8 } from 'node:buffer';
 import type { Outcome } from '../../crd/schema/keys.ts';
@@ -28,7 +28,7 @@ export function verdictOn({ now, isTouched, hasLeaseEnded }: Facts, overwrite: b
   return { fate: now === undefined ? 'missing' : 'changed', writes: true };
 }
 
-/** The answer of an agent has 4,096 bytes for five groups. */
+/** How many key names each group lists. The answer of an agent has 4,096 bytes for five groups. */
 const most = { names: 20, bytes: 600 };
 
 export class Tally {
@@ -58,7 +58,7 @@ export class Tally {
   }
 }
 
-/** A key is any bytes. Its name is text that a terminal only shows. */
+/** A key, which is any bytes, as quoted and shortened text that is safe to print in a terminal. */
 export function nameOf(key: Uint8Array): string {
   const bytes = Buffer.from(key);
   if (isUtf8(bytes)) return quoted(shortened(Array.from(bytes.toString())));
@@ -69,6 +69,6 @@ export function nameOf(key: Uint8Array): string {
   return `"${shortened(signs)}"`;
 }
 
-/** Names mostly differ at their end. */
+/** Shortens a long name in the middle, because names mostly differ at their end. */
 const shortened = (signs: readonly string[]): string =>
   (signs.length <= 100 ? signs : [...signs.slice(0, 40), '…', ...signs.slice(-40)]).join('');

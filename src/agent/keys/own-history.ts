@@ -1,4 +1,4 @@
-// The history of one EtcdCluster, and its keys at a moment.
+// The history of one EtcdCluster, and its keys at a recovery target.
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -16,6 +16,7 @@ import type { KeyRange } from './key-range.ts';
 import type { OfHistory, RestoreKeysTask } from '../protocol/keys-task.ts';
 import type { OldKeys } from './old-keys.ts';
 
+/** The dependencies of the tasks that read keys from a history. */
 export interface KeysTools extends FetchTools {
   readonly now: () => number;
 }
@@ -23,7 +24,7 @@ export interface KeysTools extends FetchTools {
 export const shelfOf = ({ destination, cluster }: OfHistory, { store }: KeysTools): Shelf =>
   new Shelf(store, destination, cluster);
 
-/** Danger avoided: the keys of an earlier EtcdCluster with the same name come back. */
+/** Lists the history of the cluster IDs that this EtcdCluster has had. Danger avoided: the keys of an earlier EtcdCluster with the same name come back. */
 export async function ownListing(shelf: Shelf, { cluster, earlierIDs }: OfHistory): Promise<Listing> {
   const listing = await shelf.listing();
   const own = [cluster.id, ...earlierIDs];
@@ -34,10 +35,10 @@ export async function ownListing(shelf: Shelf, { cluster, earlierIDs }: OfHistor
   };
 }
 
-/** The recorder of a cluster without writes stores only once a minute that time has passed. */
+/** The wait beyond the recorder's usual delay, by kind of target. The recorder of a cluster without writes stores only once a minute that time has passed. */
 const longerMs = { Newest: 0, Revision: clockSlackMs, Time: 60_000 + clockSlackMs };
 
-/** The last seconds are still on their way to the store. Waits for them, but not for a recorder that is late. */
+/** Lists the history once it has the last seconds, which are still on their way to the store. Does not wait for a recorder that lags. */
 export async function listingWith(shelf: Shelf, task: OfHistory, moment: Target, tools: KeysTools): Promise<Listing> {
   const asked = milliseconds(task.askedTime);
   for (;;) {
@@ -51,7 +52,7 @@ export async function listingWith(shelf: Shelf, task: OfHistory, moment: Target,
   }
 }
 
-/** Throws a Failure for a moment that the type Restore would refuse too. */
+/** Fills `old` with the keys of the range at the recovery target. Throws an `AgentError` for a target that the type Restore would refuse too. */
 export async function readMoment(task: RestoreKeysTask, range: KeyRange, old: OldKeys, tools: KeysTools) {
   const { moment, askedTime, folder } = task;
   const shelf = shelfOf(task, tools);

@@ -1,5 +1,5 @@
-// Brings keys of a moment back into the running cluster, or only tells what that would change. Some keys at a time: read, decide, write.
-// An agent keeps nothing: the next one finds in the cluster what is done. Why like this: docs/decisions/0034-keys-from-a-history.md
+// Restores keys of a recovery target into the running cluster, or only previews what that would change. In batches: read, decide, write. An agent keeps
+// nothing: the next one finds in the cluster what is done. Why like this: docs/decisions/0034-keys-from-a-history.md
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Outcome } from '../../crd/schema/keys.ts';
@@ -41,21 +41,22 @@ export async function restoreKeys(task: RestoreKeysTask, tools: RestoreKeysTools
   }
 }
 
-/** For the read and the write of some keys together. So an agent that was frozen does not write what it has decided long ago. */
+/** One deadline for the read and the write of a batch. So an agent that was frozen does not write what it has decided long ago. */
 const stepMs = 20_000;
 
-/** Etcd counts a write in the size of its database after 100 ms. */
+/** How long to wait for a current database size. Etcd counts a write in it after 100 ms. */
 const countedMs = 500;
 
 type Judged = Write & Verdict;
 
+/** Compares the keys of the recovery target with the running cluster, and writes them back unless this is a preview. */
 export class Comparison {
   readonly #site: Site;
   readonly #touches: Touches | undefined;
   readonly #tally = new Tally();
-  /** The values that the cluster has now can be larger than the old ones, and must fit into the memory. */
+  /** The batch size. The values that the cluster has now can be larger than the old ones, and must fit into the memory. */
   readonly #limits = { keys: 32, bytes: 2 ** 20 };
-  /** Keys of the moment that the cluster has. */
+  /** How many keys of the recovery target the cluster has. */
   #present = 0;
   /** Bytes that the size of the database possibly lacks. */
   #uncounted = 0;
@@ -85,7 +86,7 @@ export class Comparison {
     });
   }
 
-  /** False: a client was faster. The next try leaves its key alone, so the tries come to an end. */
+  /** Reads, decides and writes one batch. False: a client was faster. The next attempt leaves its key alone, so the attempts come to an end. */
   async #step(keys: readonly OldKey[]): Promise<boolean> {
     const call = this.#site.line.call(stepMs);
     const judged = await this.#judge(call, keys);
@@ -118,7 +119,7 @@ export class Comparison {
     });
   }
 
-  /** Pages are not full, so a key can take twice its size. */
+  /** Throws KeysHeldBack unless the writes fit into the quota. Pages are not full, so a key can take twice its size. */
   async #needRoom(call: Call, size: number): Promise<void> {
     const why = async () => whyNoRoom(await call.status(), 2 * (this.#uncounted + size), this.#site.task.quota);
     if ((await why()) === undefined) return;
@@ -128,7 +129,7 @@ export class Comparison {
     if (words !== undefined) throw new Failure('KeysHeldBack', words);
   }
 
-  /** True: the keys are done with. */
+  /** Halves the batch after etcd has refused its size, or counts a single key as too large. True: the keys are done with. */
   #overLimit(keys: readonly OldKey[], error: unknown): boolean {
     const [limit, [first]] = [limitIn(error), keys];
     if (limit === undefined || first === undefined) throw error;

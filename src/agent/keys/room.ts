@@ -5,10 +5,10 @@ import { bytes } from '../../values/quantity.ts';
 
 type Status = Pick<StatusResponse, 'errors' | 'dbSize' | 'dbSizeInUse'>;
 
-/** Clients need the rest. */
+/** The fraction of the quota that a restore of keys can fill. Clients need the rest. */
 const usable = 0.9;
 
-/** `size`: bytes that the status does not count yet. Undefined: they fit. */
+/** Why the database cannot take `size` more bytes than the status counts, or undefined if they fit. */
 export function whyNoRoom({ errors, dbSize, dbSizeInUse }: Status, size: number, quota: number): string | undefined {
   const alarm = /NOSPACE|CORRUPT/.exec(errors.join())?.[0];
   if (alarm !== undefined)

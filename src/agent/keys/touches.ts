@@ -21,9 +21,10 @@ export interface Site {
 
 const silenceMs = 60_000;
 
+/** Marks the keys that were written or deleted since the preview, from a watch or from the history. */
 export class Touches {
   readonly #site: Site;
-  /** `old` knows all touches up to this revision. */
+  /** `old` knows all modifications up to this revision. */
   #heard: bigint;
   #watch: AsyncGenerator<WatchResponse> | undefined;
 
@@ -32,7 +33,7 @@ export class Touches {
     this.#heard = previewRevision;
   }
 
-  /** Call it right after a linearizable read that had this revision. */
+  /** Marks all keys that were modified up to this revision. Call it right after a linearizable read that had this revision. */
   async hearUpTo(revision: bigint): Promise<void> {
     if (revision < this.#heard)
       throw tooOld(`The cluster has only revision ${revision}, and the preview had ${this.#heard}`);
@@ -42,7 +43,7 @@ export class Touches {
     }
   }
 
-  /** The watch has all keys, so each revision has an event. */
+  /** Marks the keys of the events. The watch has all keys, so each revision has an event. */
   #hear({ canceled, events, fragment }: WatchResponse): void {
     if (canceled) throw new Failure('KeysInterrupted', 'Etcd has ended the watch of the agent.');
     const { range, old } = this.#site;
@@ -59,7 +60,7 @@ export class Touches {
     return withinTime(line.watch(this.#heard + 1n), silenceMs, silent);
   }
 
-  /** Etcd keeps revisions for some minutes, and a person can think for longer. */
+  /** Reads modifications from the history instead: etcd keeps revisions for some minutes, and a person can think for longer. */
   async #readHistory(): Promise<void> {
     const { task, tools, range, old } = this.#site;
     const shelf = shelfOf(task, tools);

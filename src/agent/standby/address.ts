@@ -28,7 +28,7 @@ export function addressOf(url: string): Address {
   return { url, host, serverName: host, port, isSecure: protocol === 'https:' };
 }
 
-/** A headless Service has an address for each member. */
+/** Resolves a URL to all its IP addresses. A headless Service has one for each member. */
 export async function addressesOf(url: string): Promise<readonly Address[]> {
   try {
     const named = addressOf(url);
@@ -48,7 +48,7 @@ export type Page = Awaited<ReturnType<typeof fetchAnswer>>;
 export const pageAt = (at: Address, path: string, identity: Identity | undefined): Promise<Page> =>
   fetchAnswer({ at, port: at.port, path, identity }, pageMs);
 
-/** The errors of gRPC do not tell these apart. */
+/** Finds out with HTTP and TLS probes why no etcd answers at an address. The errors of gRPC do not tell the causes apart. */
 export async function whyNoEtcd(at: Address, identity: Identity | undefined): Promise<Trouble> {
   const { url } = at;
   const silent = (error: unknown) =>
@@ -95,7 +95,7 @@ async function ofTLS(at: Address, code: string, words: string): Promise<Trouble 
     : undefined;
 }
 
-/** Sends nothing but the handshake. */
+/** Whether the port speaks TLS. Sends nothing but the handshake. */
 async function speaksTLS({ host, port, serverName }: Address): Promise<boolean> {
   const socket = connect({
     host,
@@ -114,7 +114,7 @@ async function speaksTLS({ host, port, serverName }: Address): Promise<boolean> 
   }
 }
 
-/** Only explains another error, so each failure means no. */
+/** Whether the port speaks plain HTTP. This only explains another error, so each failure means no. */
 const speaksHTTP = (at: Address): Promise<boolean> =>
   pageAt(at, '/version', undefined).then(
     () => true,

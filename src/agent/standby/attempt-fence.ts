@@ -8,7 +8,7 @@ import type { Turns } from './waiting.ts';
 
 export interface FenceTools {
   readonly source: Endpoints;
-  /** For calls that raise or end a fence, of all switches. So no raising overtakes an end. */
+  /** Serializes the calls that raise or end a fence, of all switches. So no raising overtakes an end. */
   readonly atFence: Turns;
 }
 
@@ -18,6 +18,7 @@ export class Expired extends Error {
   override readonly message = `The feeder could not stop the writes of the source within ${fenceOrderMs / 1000} s.`;
 }
 
+/** Raises, keeps and ends the write fence at the source for one switch attempt. */
 export class AttemptFence {
   /** A call that raises the fence got no answer, so the source can still apply it. */
   isUnsure = false;
@@ -26,19 +27,19 @@ export class AttemptFence {
   readonly #tools: FenceTools;
   #expiresAt = 0;
 
-  /** `copy`: its cluster ID. */
+  /** `copy`: the cluster ID of the standby. */
   constructor(copy: string, attempt: string, tools: FenceTools) {
     this.#copy = copy;
     this.#alarm = attemptAlarm(copy, attempt);
     this.#tools = tools;
   }
 
-  /** `ageMs`: how long the order Fence has been on its way. */
+  /** Extends the expiry after a repeated order Fence. `ageMs`: how long the order has been in transit. */
   renew(ageMs: number): void {
     this.#expiresAt = Math.max(this.#expiresAt, performance.now() + fenceOrderMs - ageMs);
   }
 
-  /** Resolves to the last revision of the source. Checks the expiry before each call, because the process can freeze between two. */
+  /** Raises the fence, and resolves to the last revision of the source. Checks the expiry before each call, because the process can freeze between two. */
   raise(signal: AbortSignal): Promise<bigint> {
     return this.#raising((line) => {
       const call = () => {
@@ -49,7 +50,7 @@ export class AttemptFence {
     }, signal);
   }
 
-  /** After the decision to take over, which never expires. Resolves to whether the source was open for writes. */
+  /** Raises the fence again if necessary, after the decision to take over, which never expires. Resolves to whether the source was open for writes. */
   keep(signal: AbortSignal): Promise<boolean> {
     return this.#raising((line) => keepFence(line, this.#copy, this.#alarm), signal);
   }
@@ -90,7 +91,7 @@ export async function endAttempts(
       signal.throwIfAborted();
       await endFence(line, copy, ...alarms);
     });
-  // The open line comes first: a health check turns new connections away from a fenced source. If it fails, the error of the new one counts.
+  // The open connection comes first: a health check turns new ones away from a fenced source. If it fails, the error of the new one counts.
   await source.use(end).catch(async () => {
     using line = await source.connect({ ofAnyPast: true });
     await end(line);

@@ -1,4 +1,4 @@
-// The one snapshot that all members of a copy are restored from, and the writes behind it.
+// The one snapshot that all members of a standby are restored from, and the writes after it.
 // Danger avoided: the source compacts while the members are restored. So the watch runs before the snapshot begins.
 import { randomBytes } from 'node:crypto';
 import { firstIndex } from '../../etcd/first-index.ts';
@@ -11,6 +11,7 @@ import { field, ofSource, Trouble, type Problem } from './trouble.ts';
 import { hasAuth } from './users.ts';
 import { pause } from './waiting.ts';
 
+/** A finished base snapshot: its file, and its metadata for the operator and the restore Pods. */
 export interface Taken {
   readonly base: Base;
   readonly header: BaseHeader;
@@ -20,6 +21,7 @@ export interface Taken {
 export const severalClusters = (): Trouble =>
   new Trouble('SeveralClusters', `${field('urls')} lead to different etcd clusters. Name the members of one.`);
 
+/** Starts a watch on the source, and then takes the base snapshot. Retries until it succeeds. */
 export class BaseTaker implements Disposable {
   taken: Taken | undefined;
   readonly #tools: FeedTools;
@@ -42,7 +44,7 @@ export class BaseTaker implements Disposable {
     return (this.taken && this.#reading?.end) ?? this.#problem ?? this.#reading?.problem;
   }
 
-  /** The caller owns the watch from now on. */
+  /** Returns the watch on the source. The caller owns it from now on. */
   handOver(): Reading | undefined {
     const reading = this.#reading;
     this.#reading = undefined;

@@ -1,4 +1,4 @@
-// The life of one copy in this feeder: it leads the members, and feeds them from the revision that they have. The members are the only memory.
+// The lifecycle of one standby in this feeder: it leads the members, and replicates from the revision that they have. The members are the only state.
 import { rfc3339 } from '../../values/time.ts';
 import { withoutUndefined } from '../../values/without-undefined.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
@@ -14,16 +14,17 @@ import { pause } from './waiting.ts';
 
 const againMs = 1_000;
 
-/** Each attempt reads all data on both sides. */
+/** The delay before a retry after `OtherHistory`. It is long, because each attempt reads all data on both sides. */
 const otherHistoryMs = (tookMs: number): number => 10 * Math.min(tookMs, 30_000);
 
+/** Leads the members of one standby, and restarts replication to them after errors. */
 export class Copying implements Disposable {
   readonly copy: FedCopy;
   members: Members | undefined;
   feeding: Feeding | undefined;
   /** The members have removed the votes. */
   isTakenOver = false;
-  /** Of these members. Absent in a later feeder, and when they follow. */
+  /** The base of these members. Absent in a later feeder, and when they follow. */
   base: BaseTaker | undefined;
   readonly #tools: FeedTools;
   readonly #stopping = new AbortController();
@@ -37,7 +38,7 @@ export class Copying implements Disposable {
     void this.#run(this.#stopping.signal);
   }
 
-  /** The feeder has given up, until the source changes or the copy begins again. */
+  /** Why the feeder has given up, until the source changes or the standby starts over. */
   get halt(): Halt | undefined {
     return this.#problem instanceof Halt ? this.#problem : undefined;
   }
@@ -61,7 +62,7 @@ export class Copying implements Disposable {
     });
   }
 
-  /** For the order Fence, which has compared too. */
+  /** Halts replication. For the order Fence, which has compared too. */
   giveUp(halt: Halt): void {
     this.#attempt?.abort(halt);
   }
@@ -92,7 +93,7 @@ export class Copying implements Disposable {
     }
   }
 
-  /** Throws when the feeder leads no longer. */
+  /** Replicates until that fails, and then waits for the time to retry. Throws when the feeder leads no longer. */
   async #feedAndWait(members: Members, signal: AbortSignal): Promise<void> {
     const { bell, source } = this.#tools;
     const start = performance.now();
@@ -130,7 +131,7 @@ export class Copying implements Disposable {
     await feeding.run(signal);
   }
 
-  /** A member that fails for a moment must not cost the watch: the source has possibly compacted what the spool has. */
+  /** Reads the leases and users of the members, with retries. A brief failure must not cost the watch: the source has possibly compacted what the spool has. */
   async #holdingsOf(members: Members, signal: AbortSignal): Promise<StoredHoldings> {
     for (; ; await pause(againMs, signal)) {
       signal.throwIfAborted();

@@ -1,4 +1,4 @@
-// Defragments the members of a copy whose files are near their quota. No client uses them, so all of them work at once.
+// Defragments the members of a standby whose files are near their quota. No client uses them, so all of them work at once.
 // Danger avoided: the members take over, and refuse the first write.
 import { wordsOf } from '../failure.ts';
 import type { Endpoints } from './endpoints.ts';
@@ -9,7 +9,7 @@ import type { Turns } from './waiting.ts';
 const retryMs = { first: 2_000, longest: 600_000 };
 
 export class Defragmenter {
-  /** Why the last attempt has failed. The copy follows all the same. */
+  /** Why the last attempt has failed. The standby follows all the same. */
   failure: string | undefined;
   readonly #members: Members;
   readonly #source: Endpoints;
@@ -17,7 +17,7 @@ export class Defragmenter {
   #backoffMs = retryMs.first;
   #notBefore = 0;
 
-  /** `turn`: of all that feeds the members, which answer no call while they defragment. */
+  /** `turn`: the mutex of all that feeds the members, which answer no call while they defragment. */
   constructor(members: Members, source: Endpoints, turn: Turns) {
     this.#members = members;
     this.#source = source;
@@ -35,7 +35,7 @@ export class Defragmenter {
     } catch (error) {
       this.failure = wordsOf(error);
     }
-    // The copy falls behind meanwhile, so this takes at most a fifth of the time.
+    // The standby lags meanwhile, so this takes at most a fifth of the time.
     const now = performance.now();
     this.#notBefore = now + Math.max(this.#backoffMs, 4 * (now - start));
     this.#backoffMs = Math.min(2 * this.#backoffMs, retryMs.longest);

@@ -1,5 +1,5 @@
-// The source of a copy, by the URLs in the spec. Each line leads to a voter that has a leader, and that continues what was seen before.
-// Danger avoided: the copy follows another cluster, or one that went back in time, and loses data that only the copy has.
+// The source of a standby, by the URLs in the spec. Each connection leads to a voter that has a leader, and that continues what was seen before.
+// Danger avoided: the standby follows another cluster, or one that went back in time, and loses data that only the standby has.
 import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdError } from '../../errors.ts';
 import { fromHex, toHex } from '../../etcd/endpoint.ts';
@@ -11,20 +11,20 @@ import { SourceLine } from './source-line.ts';
 import { sourceIdentity, sourceLogins } from './source-secrets.ts';
 import { field, Halt, ofSource, Trouble, type Problem } from './trouble.ts';
 
-/** A lost node answers nothing. So the next address gets its turn after this time, beside the earlier ones. */
+/** The delay before the next address is tried, in parallel to the earlier ones. A lost node answers nothing. */
 const nextMs = 200;
 
-/** So long, an address is asked after its last answer. A Service drops members that are not ready, as those behind a fence are. */
+/** How long an address is still tried after its last answer. A Service drops members that are not ready, as those behind a fence are. */
 const rememberMs = 600_000;
 
 export interface Wish {
-  /** Also a source with a lower revision or term. */
+  /** Accepts also a source with a lower revision or term. */
   readonly ofAnyPast?: true;
   readonly notLeader?: true;
 }
 
 interface Survey {
-  /** Undefined until it is known which cluster is meant. After a takeover, the URLs can lead to the copy. */
+  /** Undefined until it is known which cluster is meant. After a takeover, the URLs can lead to the standby. */
   readonly answering: readonly Answering[] | undefined;
   /** How many cluster IDs the URLs of the spec lead to. */
   readonly clusters: number;
@@ -35,6 +35,7 @@ interface Resolved {
   readonly problems: Problem[];
 }
 
+/** Connects to the source of a standby, and checks that it is the same cluster and has not gone back in time. */
 export class Endpoints {
   /** The source has had less than before, or other data. Until a hash is equal again, a new base could replace the last good data. */
   isInDoubt = false;
@@ -46,9 +47,9 @@ export class Endpoints {
   readonly #seen = new Map<string, { readonly address: Address; readonly time: number }>();
   /** The most that is known of the source. Undefined: any cluster will do. */
   #origin: Origin | undefined;
-  /** Undefined after a failure. */
+  /** The connection for `withConnection`. Undefined after a failure. */
   #standing: Promise<SourceLine> | undefined;
-  /** The last line of `use`. It stays open until another one works: behind the fence, a health check can turn new connections away. */
+  /** The last connection of `withConnection`. It stays open until another one works: behind the fence, a health check can turn new connections away. */
   #held: SourceLine | undefined;
 
   /** `root`: has the mounted folders. */
@@ -64,7 +65,7 @@ export class Endpoints {
     this.#standing = undefined;
   }
 
-  /** The source has answered there. */
+  /** Adds addresses at which the source has answered. */
   remember(places: readonly Pick<Answering, 'address' | 'url'>[]): void {
     for (const { address: host, url } of places) {
       const address = { ...addressOf(url), host };
@@ -72,7 +73,7 @@ export class Endpoints {
     }
   }
 
-  /** The source was seen with this. */
+  /** Raises the known revision and term of the source to those that were seen. */
   advance(seen: Origin): void {
     const known = this.#origin;
     if (known?.clusterID !== seen.clusterID) return;
@@ -80,7 +81,7 @@ export class Endpoints {
     this.#origin = { clusterID: known.clusterID, revision: more('revision'), term: more('term') };
   }
 
-  /** For short calls, on a line that stays open. Throws a `Problem`. */
+  /** Runs short calls on a shared connection that stays open. Throws a `FeederError`. */
   async use<T>(calls: (line: SourceLine) => Promise<T>): Promise<T> {
     const standing = (this.#standing ??= this.#reconnect());
     try {
@@ -91,7 +92,7 @@ export class Endpoints {
     }
   }
 
-  /** A line of its own. Throws a `Problem`. */
+  /** Opens a new connection, which the caller owns. Throws a `FeederError`. */
   async connect(wish: Wish = {}): Promise<SourceLine> {
     const { addresses: usable, problems } = await this.#usable();
     const { promise: found, resolve } = Promise.withResolvers<SourceLine | undefined>();
@@ -116,13 +117,13 @@ export class Endpoints {
     return first;
   }
 
-  /** For a hash, during which a member answers no client. */
+  /** Connects to a raft follower if there is one. For a hash, during which a member answers no client. */
   connectToFollower(): Promise<SourceLine> {
     // Without a follower, the leader will do. The error of that attempt counts.
     return this.connect({ notLeader: true }).catch(() => this.connect());
   }
 
-  /** One line to each voter that answers. */
+  /** One connection to each voter that answers. */
   async connectToEach(): Promise<readonly SourceLine[]> {
     const { addresses } = await this.#usable();
     // A member that is down serves no client, so it stands in the way of no switch.
@@ -134,12 +135,15 @@ export class Endpoints {
 
   /** Whether the password in the Secret works now. */
   async acceptsPassword(): Promise<boolean> {
-    // The caller reports the refusal of the members, and the next look reports that of the source.
+    // The caller reports the refusal of the members, and the next poll reports that of the source.
     using line = await new Endpoints(this.#given, this.#root).connect().catch(() => undefined);
     return line?.connection.visit.token !== undefined;
   }
 
-  /** Sends no password. Also asks over the line of `use`. `ofMembers`: their client URLs. */
+  /**
+   * Finds out which cluster answers at each known address. Sends no password. Also asks over the shared connection. `ofMembers`: the client URLs of the
+   * members.
+   */
   async survey(ofMembers: readonly string[]): Promise<Survey> {
     const meant = this.#origin?.clusterID;
     const [given, listed] = await Promise.all([this.#resolve(this.#given.urls), this.#resolve(ofMembers)]);
@@ -166,7 +170,7 @@ export class Endpoints {
     return { answering: isMeant ? answering : undefined, clusters: ids.size };
   }
 
-  /** A linearizable read. Throws a `Halt` if the source has less than it had. */
+  /** The source's revision and term, by a linearizable read. Throws a `HaltError` if they are lower than before. */
   async originAt(line: SourceLine): Promise<Origin> {
     const known = this.#origin;
     const revision = await line.call().catchUp();
@@ -276,7 +280,7 @@ export class Endpoints {
   }
 }
 
-/** A member that is down says least. */
+/** The causes that explain least, the least specific last: a member that is down. */
 const vague: readonly Problem['why'][] = ['SourceHasNoLeader', 'OtherCluster', 'NameUnknown', 'SourceUnreachable'];
 
 const mostTelling = (problems: readonly Problem[]): Problem =>

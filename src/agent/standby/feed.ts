@@ -1,5 +1,5 @@
-// The feeder of a copy: what it is doing, and which orders it obeys. It remembers nothing over a restart, because the operator repeats its order.
-// Danger avoided: an order that arrives late fences the source after the switch was taken back, or drops a newer copy.
+// The feeder of a standby: what it is doing, and which orders it accepts. It remembers nothing over a restart, because the operator repeats its order.
+// Danger avoided: an order that arrives late fences the source after the switch was taken back, or drops a newer standby.
 // Why like this: docs/decisions/0036-the-feeder-obeys-orders.md
 import { randomUUID } from 'node:crypto';
 import { milliseconds } from '../../values/time.ts';
@@ -16,7 +16,7 @@ import { Turns } from './waiting.ts';
 
 const answerWithinMs = 2_000;
 
-/** Longer than a failed call and a new connection. */
+/** The timeout of the order EndFence: longer than a failed call and a new connection. */
 const endWithinMs = 10_000;
 
 const ageOf = ({ stateTime }: AddressedOrder): number =>
@@ -24,6 +24,7 @@ const ageOf = ({ stateTime }: AddressedOrder): number =>
 
 type OfSwitch = Extract<Order, { readonly operation: string }>;
 
+/** Executes the operator's orders, and reports the state of base, replication and switch. */
 export class Feed implements Disposable {
   readonly #run = randomUUID();
   readonly #tools: SwitchTools;
@@ -44,7 +45,7 @@ export class Feed implements Disposable {
     void this.#lookout.run(stopping);
   }
 
-  /** What the restore Pods can fetch. */
+  /** The base snapshot that the restore Pods can fetch. */
   get taken(): Taken | undefined {
     return (this.#base ?? this.#copying?.base)?.taken;
   }
@@ -139,7 +140,7 @@ export class Feed implements Disposable {
     return this.#copying;
   }
 
-  /** An error is the answer to the order. */
+  /** Executes the order EndFence. An error is the answer to the order. */
   async #endFence({ clusterID, alarms }: Extract<Order, { readonly kind: 'EndFence' }>): Promise<void> {
     await endAttempts(this.#tools, clusterID, alarms, AbortSignal.timeout(endWithinMs));
     await this.#tools.source.use((line) => this.#tools.users.mark(line, true));

@@ -1,5 +1,5 @@
-// Gives the members what the source has told, keeps their users and passwords up to date, and compares both sides.
-// It ends with the first thing that the copy cannot go on from.
+// Replicates the changes of the source to the members, keeps their users and passwords up to date, and compares both sides. It ends with the first error that
+// the standby cannot go on from.
 import { setTimeout as delay } from 'node:timers/promises';
 import { Lease } from '../../etcd/gen/stream_pb.ts';
 import { isAtLeast } from '../../etcd/versions.ts';
@@ -18,21 +18,24 @@ import { beyondComparison, Halt, isAboutSource, ofSource, Trouble, type Problem 
 import { changedPasswords, hasAuth, userChanges, type Users } from './users.ts';
 import { pause, Turns } from './waiting.ts';
 
-/** Each message costs each member a write to its disk. */
+/** How long entries are collected before they are sent. Each message costs each member a write to its disk. */
 const gatherMs = 20;
 
 const usersMs = 1_000;
 const spaceMs = 1_000;
 const compareMs = 600_000;
 
-/** A hash takes about 3 s for each GB in memory, and far longer from the disk. The source accepts no writes meanwhile. */
+/**
+ * The largest database that is hashed again behind the fence, where the source accepts no writes. A hash takes about 3 s for each GB in memory, and far longer
+ * from the disk.
+ */
 const largestBehindFence = 16n << 20n;
 
 export interface Fed {
   readonly copy: FedCopy;
   readonly members: Members;
   readonly reading: Reading;
-  /** Of the members, at the beginning. */
+  /** The leases and users of the members, at the beginning. */
   readonly holdings: StoredHoldings;
 }
 
@@ -40,7 +43,7 @@ export class Feeding {
   /** The members were compared, and get entries. */
   hasBegun = false;
   hasUsers = false;
-  /** Milliseconds since the epoch. */
+  /** The standby has all writes that the source had acknowledged before this time, in milliseconds since the epoch. */
   completeTime: number | undefined;
   compared: { readonly revision: bigint; readonly time: number } | undefined;
   readonly #fed: Fed;
@@ -52,7 +55,7 @@ export class Feeding {
   #users: Users;
   /** What `#users` was last found equal to. */
   #given: Users | undefined;
-  /** Until it is aborted, a switch runs. `isSealed`: the copy has all, and an entry that is still on its way is older than that. */
+  /** Until it is aborted, a switch runs. `isSealed`: the standby has all, and an entry that is still on its way is older than that. */
   #switch: { readonly signal: AbortSignal; isSealed: boolean } | undefined;
 
   constructor(fed: Fed, tools: FeedTools) {
@@ -75,7 +78,7 @@ export class Feeding {
     return this.#fed.members.revision ?? 0n;
   }
 
-  /** Before the first entry. Members of different snapshots can have equal logs, and a source can have got another history. */
+  /** Compares hashes before the first entry. Members of different snapshots can have equal logs, and a source can have got another history. */
   async begin(signal: AbortSignal): Promise<void> {
     await this.#patiently(() => this.compare(), signal);
     if (this.compared === undefined && this.#tools.source.isInDoubt) throw beyondComparison();
@@ -83,7 +86,7 @@ export class Feeding {
     this.#tools.bell.ring();
   }
 
-  /** Ends only with an error. */
+  /** Replicates, and periodically syncs users, compares and defragments. Ends only with an error. */
   async run(signal: AbortSignal): Promise<void> {
     const repeat = async (work: () => Promise<unknown>, pauseMs: (tookMs: number) => number, first = 0) => {
       for (let next = first; ;) {
@@ -110,7 +113,7 @@ export class Feeding {
     ]);
   }
 
-  /** Until the signal, nothing runs in the background that would prolong the outage. */
+  /** Suspends background work that would prolong the outage, until the signal. */
   switching(signal: AbortSignal): void {
     if (this.#switch?.signal !== signal) this.#switch = { signal, isSealed: false };
   }
@@ -120,7 +123,7 @@ export class Feeding {
     await Promise.all([this.#turns.users, this.#turns.hashes].map((turns) => turns.take(() => Promise.resolve())));
   }
 
-  /** For a source that accepts no writes. Resolves when the copy has this revision, and exactly the leases of the source. */
+  /** For a source that accepts no writes. Resolves when the standby has this revision, and exactly the leases of the source. */
   async settle(revision: bigint, signal: AbortSignal): Promise<void> {
     const { source } = this.#tools;
     const running = this.#switch;
@@ -133,13 +136,13 @@ export class Feeding {
     });
   }
 
-  /** For a source that has gone. Resolves when the copy has each write that the feeder has heard of. */
+  /** For a source that has gone. Resolves when the standby has each write that the feeder has received. */
   async flush(signal: AbortSignal): Promise<void> {
     const { heard } = this.#fed.reading;
     if (heard > this.revision) await this.#reach(heard, signal);
   }
 
-  /** Resolves to whether all members have the hash of the source. Throws a `Halt` if they differ. False: compactions were in the way. */
+  /** Resolves to whether all members have the hash of the source. Throws a `HaltError` if they differ. False: compactions were in the way. */
   compare(): Promise<boolean> {
     return this.#turns.hashes.take(async () => {
       // While etcd deletes old values in the background, some can still count.
@@ -159,13 +162,15 @@ export class Feeding {
     });
   }
 
-  /** Behind the fence. For much data, the last equal hash counts: each member has confirmed each revision since. */
+  /** The final comparison, behind the fence. For much data, the last equal hash counts: each member has confirmed each revision since. */
   async compareLast(): Promise<boolean> {
     const { dbSizeInUse } = await this.#tools.source.use((line) => line.call().status());
     return (dbSizeInUse > largestBehindFence && this.compared !== undefined) || this.compare();
   }
 
-  /** Only `Routine` can miss a recent change. Behind the fence, that change would be refused. */
+  /**
+   * Gives the members the users, roles and passwords of the source. Only `Routine` can miss a recent change. Behind the fence, that change would be refused.
+   */
   giveUsers(occasion: 'Routine' | 'BeforeFence' | 'BehindFence'): Promise<void> {
     const { users } = this.#tools;
     const isFenced = occasion === 'BehindFence';
@@ -230,7 +235,7 @@ export class Feeding {
     }
   }
 
-  /** The members first get the compaction that the source has done. */
+  /** The hashes of the members and of the source. The members first get the compaction that the source has done. */
   async #hashes(revision: bigint): Promise<readonly [readonly (Hash | undefined)[], Hash | undefined]> {
     const { members } = this.#fed;
     const [own, theirs] = await Promise.all([members.hashes(revision), this.#hashOfSource(revision)]);
@@ -252,7 +257,7 @@ export class Feeding {
     return await at(line).catch((error: unknown) => Promise.reject(ofSource(error)));
   }
 
-  /** The watch tells a lease without keys, and the end of a lease, up to a second late. */
+  /** The entries that give the standby the source's current leases. The stream reports a lease without keys, and the end of a lease, up to a second late. */
   async #leasesAt(line: SourceLine): Promise<readonly Content[]> {
     await line.call().catchUp();
     const leases = (await line.call().ask(Lease.method.leaseLeases, {})).leases.map(({ ID }) => ID);
@@ -261,7 +266,7 @@ export class Feeding {
       return { kind: 'Grant', lease, ttl };
     };
     const grants = await Promise.all(leases.filter((lease) => !this.#requests.hasLease(lease)).map(grant));
-    // Otherwise the copy would delete the keys of a lease by itself.
+    // Otherwise the standby would delete the keys of a lease by itself.
     if ((await line.call().catchUp()) !== this.revision)
       throw new Trouble('SourceRefused', 'The source accepts writes.');
     return [...grants, { kind: 'Leases', leases }];
@@ -281,7 +286,7 @@ export class Feeding {
         'The source has a new password, which members with etcd 3.4 get only with a new snapshot.',
       );
     await this.#turns.members.take(() => members.apply(userChanges(this.#users, wanted)));
-    // An entry about users fails without a word.
+    // An entry about users fails silently.
     this.#users = await members.holdings();
     if (userChanges(this.#users, wanted).length > 0)
       throw new Halt('CopyDiffers', 'The members have not accepted a change of users and roles.');

@@ -12,7 +12,10 @@ import type { SourceLine } from './source-line.ts';
 import { Trouble } from './trouble.ts';
 import { changedPasswords, hasAuth, type Users } from './users.ts';
 
-/** Each voter applies a change by itself, so the oldest one decides. A voter that does not answer counts as old. */
+/**
+ * Whether all voters of the source check admin rights behind a fence. Each applies a change by itself, so the oldest decides. One that does not answer counts
+ * as old.
+ */
 export async function checksRightsBehindFence(source: Endpoints, line: SourceLine): Promise<boolean> {
   const { version, storageVersion } = await line.call().status();
   if (!isAtLeast(version, checksRightsWhileCorruptFrom)) return false;
@@ -32,7 +35,7 @@ export async function checksRightsBehindFence(source: Endpoints, line: SourceLin
 }
 
 /**
- * Throws a `Trouble` if any client could have made this change. `wasFenced`: by this feeder. That counts also without the alarm, which the same
+ * Throws a `RetryableError` if any client could have made this change of users. `wasFenced`: by this feeder. That counts also without the alarm, which the same
  * client can have ended.
  */
 export async function refuseUncheckedChange(source: Endpoints, have: Users, wanted: Users, wasFenced: boolean) {
@@ -51,7 +54,7 @@ export async function refuseUncheckedChange(source: Endpoints, have: Users, want
   );
 }
 
-/** What gives the most rights comes first. */
+/** One phrase for each change of users and roles. What gives the most rights comes first. */
 function changesInWords(have: Users, wanted: Users): readonly string[] {
   const only = (one: Users, other: Users) => one.auth.filter((entry) => !other.auth.some((each) => same(each, entry)));
   const added = only(wanted, have).toSorted((a, b) => order.indexOf(a.kind) - order.indexOf(b.kind));

@@ -1,4 +1,4 @@
-// The first step of the restore of a member of a copy: downloads the base from the feeder.
+// The first step of the restore of a standby member: downloads the base from the feeder.
 import { readFile, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ import { reporting, type ReadTools } from '../snapshot/transfer.ts';
 import { feederKeyFile, type FetchBaseTask } from '../protocol/feed-task.ts';
 import { securedRequest } from '../protocol/secured.ts';
 
-/** As JSON in the header `baseHeader`, with indexes in decimal digits. */
+/** What the feeder sends about a base, as JSON in the HTTP header `baseHeaderName`, with indexes in decimal digits. */
 export interface BaseHeader extends Database {
   /** Of the source. */
   readonly raftIndex: string;

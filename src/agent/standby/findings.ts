@@ -1,5 +1,5 @@
-// What only the feeder can see of the obstacles to a switch: data that no copy gets, members of the source that differ, and what the clients of
-// the source would meet at the members of the copy.
+// What only the feeder can see of the obstacles to a switch: data that no standby gets, members of the source that differ, and what the clients of the source
+// would meet at the members of the standby.
 // Danger avoided: the switch succeeds, and clients cannot connect or miss keys. There is no way back then.
 import type { X509Certificate } from 'node:crypto';
 import { get } from 'node:https';
@@ -15,7 +15,7 @@ export interface Looking {
   readonly urls: readonly string[];
   /** Of `tlsSecret`: it stands for the clients of the source. Undefined with http. */
   readonly identity: Identity | undefined;
-  /** The client URLs of the copy. */
+  /** The client URLs of the standby. */
   readonly members: readonly string[];
   /** All DNS names of the Services whose clients move. Without any, each client gets a new address, and new certificates with it. */
   readonly clientNames: readonly string[];
@@ -23,11 +23,11 @@ export interface Looking {
   readonly get: ((path: string) => Promise<{ readonly status: number; readonly text: string }>) | undefined;
 }
 
-/** Throws if the source, or each member of the copy, does not answer. */
+/** Checks for v2 keys and for certificates that clients would refuse. Throws if the source, or each member of the standby, does not answer. */
 export const findingsOf = async (looking: Looking): Promise<readonly Finding[]> =>
   (await Promise.all([ofVersion2(looking), ofCertificates(looking)])).flat();
 
-/** Neither a watch nor a snapshot has these keys, and the fence does not stop their writes. */
+/** Reports keys of the v2 API. Neither a watch nor a snapshot has them, and the fence does not stop their writes. */
 async function ofVersion2(looking: Looking): Promise<readonly Finding[]> {
   if (looking.get === undefined) return [];
   const { status, text } = await looking.get('/v2/keys/');
@@ -84,10 +84,10 @@ interface Greeting {
   readonly isRefused: boolean;
 }
 
-/** A client port without HTTP shows its certificate, and answers no request. */
+/** How far a probe must get. A client port without HTTP shows its certificate, and answers no request. */
 type Needed = 'Handshake' | 'Answer';
 
-/** Of those that answer: one member that is down is no obstacle. */
+/** The TLS probes of those URLs that answer: one member that is down is no obstacle. */
 async function greetings(urls: readonly string[], identity: Identity, needed: Needed): Promise<readonly Greeting[]> {
   const all = await Promise.allSettled(urls.map((url) => greeting(url, identity, needed)));
   const answered = all.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
@@ -95,7 +95,9 @@ async function greetings(urls: readonly string[], identity: Identity, needed: Ne
   return answered;
 }
 
-/** Goes on with a server that it does not trust, to learn all at once. It sends no secret. In TLS 1.3, a refusal comes only after a request. */
+/**
+ * Connects as a client would. Goes on with an untrusted server, to learn all at once, and sends no secret. In TLS 1.3, a refusal comes only after a request.
+ */
 function greeting(url: string, identity: Identity, needed: Needed): Promise<Greeting> {
   const secured = {
     secureContext: contextOf(identity),
@@ -124,8 +126,8 @@ function greeting(url: string, identity: Identity, needed: Needed): Promise<Gree
 }
 
 /**
- * `lines`: one to each member of the source that answers. A copy has the data of one member, so it must matter to nobody which one. Each member
- * reads all its keys for this. Undefined if a compaction came in between.
+ * Compares the hashes of the source's members. `lines`: one connection to each that answers. A standby has the data of one member, so it must matter to nobody
+ * which one. Each member reads all its keys for this. Undefined if a compaction came in between.
  */
 export async function differencesAmong(lines: readonly Line[]): Promise<readonly Finding[] | undefined> {
   if (lines.length < 2) return [];

@@ -8,7 +8,7 @@ export type Hash = Pick<HashKVResponse, 'hash' | 'compactRevision'>;
 
 const hashMs = 60_000;
 
-/** Undefined if the member has compacted the revision. */
+/** The HashKV of a member at this revision. Undefined if it has compacted the revision. */
 export async function hashAt(
   member: { call(milliseconds?: number): Call },
   revision: bigint,
@@ -26,7 +26,7 @@ export async function hashAt(
   }
 }
 
-/** Two hashes say something only if both sides have forgotten the same revisions. */
+/** Whether the hashes are equal. `Unknown` unless all are there and have the same compact revision. */
 export function verdictOf(hashes: readonly (Hash | undefined)[]): 'Equal' | 'Different' | 'Unknown' {
   const [first] = hashes;
   if (first === undefined || hashes.some((each) => each?.compactRevision !== first.compactRevision)) return 'Unknown';

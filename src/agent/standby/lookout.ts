@@ -1,4 +1,4 @@
-// Looks at the source all the time, for the state: what it has, who answers for it, and what stands in the way of a switch.
+// Polls the source all the time, for the state: what it has, who answers for it, and what stands in the way of a switch.
 import { toHex } from '../../etcd/endpoint.ts';
 import { Cluster } from '../../etcd/gen/rpc_pb.ts';
 import { fenceRoles } from '../../etcd/auth.ts';
@@ -15,11 +15,11 @@ import type { FeedTools } from './tools.ts';
 import { ofSource, shown, type Problem } from './trouble.ts';
 import { pause } from './waiting.ts';
 
-/** Milliseconds. Each survey opens a connection to each address, and each comparison makes each member read all its keys. */
+/** How often each check runs. Each survey opens a connection to each address, and each comparison makes each member read all its keys. */
 const pace = { look: 1_000, survey: 3_000, surveyInSwitch: 500, findings: 10_000, members: 3_600_000 };
 
 export interface Around {
-  /** Undefined unless its members follow, and no switch runs. */
+  /** The standby. Undefined unless its members follow, and no switch runs. */
   readonly following: () => FedCopy | undefined;
   readonly isSwitching: () => boolean;
 }
@@ -43,6 +43,7 @@ function withFindings(source: SourceState, found: Findings | undefined): SourceS
   };
 }
 
+/** Polls the source of a standby for its state, its endpoints and the obstacles to a switch. */
 export class Lookout {
   readonly #tools: FeedTools;
   readonly #around: Around;
@@ -64,7 +65,7 @@ export class Lookout {
     return this.#problem ?? (this.#clusters > 1 && !this.#around.isSwitching() ? severalClusters() : undefined);
   }
 
-  /** `base`: of the copy. */
+  /** The part of the feeder's state that is about the source. `base`: the base ID of the standby. */
   state(base: string | undefined): Pick<FeederState, 'source' | 'answering'> {
     const answering = this.#answering;
     const found = this.#findings?.base === base ? this.#findings : undefined;
@@ -72,7 +73,7 @@ export class Lookout {
     return { ...(source && { source }), ...(answering && { answering }) };
   }
 
-  /** Another source is expected from now on. */
+  /** Drops what is known, because another source is expected from now on. */
   forget(): void {
     this.#looks += 1;
     this.#quota = new Quota();
@@ -89,7 +90,7 @@ export class Lookout {
         await bell.until(() => performance.now() - start >= pauseMs(), signal).catch(() => undefined);
       }
     };
-    // The bell also tells all who wait that time has passed.
+    // The notifier also tells all who wait that time has passed.
     const tick = async () => {
       while (!signal.aborted) await pause(100, signal).then(bell.ring);
     };

@@ -1,5 +1,5 @@
-// The members of a copy: the feeder leads them through their peer ports, and asks them through their client ports.
-// Danger avoided: an entry fails without a word, for example a put whose lease is unknown, and all later revisions are off by one.
+// The members of a standby: the feeder leads them through their peer ports, and asks them through their client ports.
+// Danger avoided: an entry fails silently, for example a put whose lease is unknown, and all later revisions are off by one.
 import { join } from 'node:path';
 import { Call } from '../../etcd/call.ts';
 import { Connection } from '../../etcd/connection.ts';
@@ -48,8 +48,9 @@ const spaceOf = ({ dbSize, dbSizeInUse }: StatusResponse): Space => ({
   dbSizeInUse: Number(dbSizeInUse),
 });
 
+/** Replicates requests to the members of a standby as their raft leader, and reads their state. */
 export class Members implements Disposable {
-  /** All members have applied it. Undefined until they follow. */
+  /** The revision that all members have applied. Undefined until they follow. */
   revision: bigint | undefined;
   readonly #copy: FedCopy;
   readonly #tools: FeedTools;
@@ -101,7 +102,7 @@ export class Members implements Disposable {
     return { members, ...(id === undefined ? {} : { clusterID: toHex(id) }) };
   }
 
-  /** X.Y.Z of each. */
+  /** The etcd version of each member, as X.Y.Z. */
   get versions(): readonly string[] {
     return this.#all.flatMap(({ status }) => status?.version ?? []);
   }
@@ -127,7 +128,7 @@ export class Members implements Disposable {
     return Promise.all(this.#all.map((member) => this.#ask(member, (link) => hashAt(link, revision))));
   }
 
-  /** From a snapshot of one member. */
+  /** Reads the leases, users and passwords from a snapshot of one member. */
   async holdings(): Promise<StoredHoldings> {
     const [member] = this.#all;
     if (member === undefined) throw new Halt('CopyDiffers', 'The copy has no member.');
@@ -140,7 +141,7 @@ export class Members implements Disposable {
     });
   }
 
-  /** As of the last `apply`. Without members that have no quota. */
+  /** The database size and quota of each member, as of the last `apply`. Without members that have no quota. */
   async spaces(): Promise<readonly { readonly name: string; readonly space: Space; readonly quota: number }[]> {
     const ofMember = async (member: Member) => {
       const { name, status } = member;
@@ -216,7 +217,7 @@ export class Members implements Disposable {
     return metricsIn((await pageAt(at, '/metrics', await this.#identityFor(at))).text);
   }
 
-  /** Throws a `Problem`. */
+  /** Runs calls on the client connection to a member. Throws a `FeederError`. */
   async #ask<T>(member: Member, calls: (link: Link) => Promise<T>): Promise<T> {
     const at = this.#addressOf(member);
     try {
@@ -233,7 +234,7 @@ export class Members implements Disposable {
     }
   }
 
-  /** For members that ask for no certificate. They have the users of the source. */
+  /** The credentials for members that ask for no certificate. They have the users of the source. */
   async #logins(): Promise<readonly Login[]> {
     const { task, root } = this.#tools;
     if (task.source.username === undefined) return [];

@@ -1,7 +1,7 @@
-// The quota of an etcd member, of the source or of the copy.
+// The quota of an etcd member, of the source or of the standby.
 import type { StatusResponse } from '../../etcd/gen/rpc_pb.ts';
 
-/** Undefined for a name that the page lacks. */
+/** Returns a function that finds a value in a page of Prometheus metrics, or undefined for a name that the page lacks. */
 export const metricsIn =
   (page: string) =>
   (name: string): number | undefined => {
@@ -9,13 +9,13 @@ export const metricsIn =
     return value === undefined ? undefined : Number(value);
   };
 
-/** A quota changes only with a restart, and a page of metrics is large. */
+/** How long a quota from the metrics is cached. It changes only with a restart, and a page of metrics is large. */
 const keptMs = 10_000;
 
 export class Quota {
   #read: { readonly bytes: number | undefined; readonly time: number } | undefined;
 
-  /** Bytes. Negative if the member has none. Status has it from etcd 3.6 on, and the metrics before. Undefined if neither has it. */
+  /** The quota in bytes. Negative if the member has none. Status has it from etcd 3.6 on, and the metrics before. Undefined if neither has it. */
   async of({ dbSizeQuota }: StatusResponse, metrics: () => Promise<ReturnType<typeof metricsIn>>) {
     if (dbSizeQuota !== 0n) return Number(dbSizeQuota);
     if (this.#read === undefined || performance.now() - this.#read.time > keptMs) {

@@ -8,16 +8,17 @@ import { Spool } from './spool.ts';
 import type { FeedTools } from './tools.ts';
 import { diskFull, Halt, ofSource, type Problem } from './trouble.ts';
 
-/** The feeder compares hashes by itself. */
+/** The intervals of the change stream. It takes no hashes: the feeder compares them by itself. */
 const pace = { lookMs: 1_000, firstHashMs: Infinity, hashMs: Infinity };
 
+/** Streams the changes of the source into a spool. */
 export class Reading implements Disposable {
   readonly spool: Spool;
   /** The watch runs: the spool gets each later write. */
   isWatching = false;
   /** The last revision that the spool has got. */
   heard = 0n;
-  /** Nothing follows what the spool has. */
+  /** Why the watch has ended for good. Nothing follows what the spool has. */
   end: Halt | undefined;
   #problem: Problem | undefined;
   #hasBegun: boolean;

@@ -58,7 +58,7 @@ export async function serveCopy(task: FeedTask, { root, say, stopping }: Serving
   return { ok: true };
 }
 
-/** The operator makes a deleted Secret again, with another key. */
+/** Reads the key anew each time: the operator makes a deleted Secret again, with another key. */
 function keyIn(root: string): string {
   try {
     return readFileSync(join(root, feederFolders.key, feederKeyFile), 'utf8');
@@ -68,6 +68,7 @@ function keyIn(root: string): string {
   }
 }
 
+/** The fields of the state whose change causes a log line, as a string to compare. */
 const gistOf = ({ base, copy, halt, trouble, switch: running }: FeederState): string =>
   JSON.stringify([base && 'id' in base, copy?.base, copy?.compared, copy?.hasUsers, halt, trouble, running]);
 

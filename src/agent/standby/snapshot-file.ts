@@ -1,4 +1,4 @@
-// A snapshot of a member, of the source or of the copy, as a file of the feeder. Only a snapshot has the hashes of passwords.
+// A snapshot of a member, of the source or of the standby, as a file of the feeder. Only a snapshot has the hashes of passwords.
 import { randomUUID } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -35,7 +35,7 @@ export interface Saving {
 
 const silenceMs = 30_000;
 
-/** Right after another call, which has logged in. */
+/** Streams a member's snapshot into a file, which is deleted on disposal. Call it right after another call, which has logged in. */
 export async function saveSnapshot(from: Giver, { folder, revision, signal, began }: Saving): Promise<SnapshotFile> {
   const path = join(folder, `snapshot-${randomUUID()}`);
   const remove = () => rm(path, { force: true });

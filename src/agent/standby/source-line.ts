@@ -1,5 +1,5 @@
 // One connection to whoever answers at an address. It learns the cluster ID before it sends a password or a token, and ends with its socket.
-// Danger avoided: the Service of the source leads to the copy after a takeover, and the feeder raises the alarm there.
+// Danger avoided: the Service of the source leads to the standby after a takeover, and the feeder raises the alarm there.
 import { once } from 'node:events';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { connectivityState } from '@grpc/grpc-js';
@@ -12,7 +12,7 @@ import { answerMs, Line } from '../history/follow/line.ts';
 import { pageAt, type Address, type Page } from './address.ts';
 import { metricsIn } from './quota.ts';
 
-/** The default of 64 KiB makes the member wait for us. */
+/** A larger flow control window: the default of 64 KiB makes the member wait for us. */
 export const wideWindow = { 'grpc-node.flow_control_window': 1024 * 1024 };
 
 export class SourceLine extends Line {
@@ -82,7 +82,7 @@ export class SourceLine extends Line {
 
 export const loginMs = 5_000;
 
-/** The only answer that has a header also without a user and without a leader: that to a new watch, accepted or not. */
+/** Gets the cluster and member ID by opening a watch. Only that answer, accepted or not, has a header also without a user and without a leader. */
 async function headerAt({ client }: Connection): Promise<ResponseHeader> {
   const stream = client.makeBidiStreamRequest(
     `/${Watch.typeName}/${Watch.method.watch.name}`,

@@ -1,4 +1,4 @@
-// What the feeder shows the source, from the mounted Secrets. Read for each connection, so a corrected Secret needs no new Pod.
+// The feeder's credentials for the source, from the mounted Secrets. Read for each connection, so a corrected Secret needs no new Pod.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { contextOf, type Identity, type Login } from '../../etcd/credentials.ts';
@@ -24,7 +24,7 @@ const noPassword = (why: string): Trouble =>
 const unusable = (why: string): Trouble =>
   new Trouble('TLSSecretUnusable', `The Secret in ${field('tlsSecret')} ${why}.`);
 
-/** `root`: has the mounted folders. An empty text stands for public CAs, or for no certificate. */
+/** Reads and validates the TLS files for the source. `root` has the mounted folders. An empty text stands for public CAs, or for no certificate. */
 export async function sourceIdentity({ hasTLS }: FeedTask['source'], root: string): Promise<Identity> {
   const paths = identityPaths(join(root, feederFolders.sourceTLS));
   const read = async (path: string) => String(await orEmpty(path, unusable));

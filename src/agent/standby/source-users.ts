@@ -1,5 +1,5 @@
 // The users and roles of the source. A snapshot is the only way to their passwords, so the feeder takes one only after a change.
-// Danger avoided: a password that was changed while the copy followed does not work after the takeover, and the old one does.
+// Danger avoided: a password that was changed while the standby followed does not work after the takeover, and the old one does.
 import { isEnabledByLogin, readAuthStatus } from '../../etcd/auth-calls.ts';
 import { Auth } from '../../etcd/gen/rpc_pb.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
@@ -10,7 +10,7 @@ import type { SourceLine } from './source-line.ts';
 import { ofSource } from './trouble.ts';
 import { hasAuth, isFence, type Users } from './users.ts';
 
-/** What tells a change without a snapshot. */
+/** A summary of the source's authentication state, which shows a change of users without a snapshot. */
 export interface Mark {
   readonly isOn: boolean;
   /** From AuthStatus, which a cluster with a 3.4 member must not get. Otherwise from a login and the metrics. */
@@ -22,10 +22,10 @@ export interface Mark {
   readonly hasAny: boolean;
 }
 
-/** To tell whether authentication is on costs etcd 3.4 a warning in its log. */
+/** How long a fingerprint of etcd 3.4 is cached. To tell whether authentication is on costs it a warning in its log. */
 const oldMarkMs = 5_000;
 
-/** Where nothing tells a change. */
+/** How often users are read again where no auth revision shows a change. */
 const blindMs = 600_000;
 
 interface LastMark {
@@ -51,14 +51,14 @@ export class SourceUsers {
     this.#folder = folder;
   }
 
-  /** Of a new snapshot of the source. Returns what a copy gets of it. */
+  /** Caches the users of a new snapshot of the source. Returns what a standby gets of them. */
   learn(holdings: StoredHoldings): Users {
     const users = { auth: withoutFences(holdings.auth), passwords: holdings.passwords };
     [this.#stored, this.#mark] = [{ holdings, users, time: performance.now() }, undefined];
     return users;
   }
 
-  /** Each question about users is an entry in the log of etcd. So a source that nobody changes gets none, unless `isLast`. */
+  /** The current fingerprint. Each request about users is an entry in the raft log, so a source that nobody changes gets none, unless `isLast`. */
   async mark(line: SourceLine, isLast = false): Promise<Mark> {
     const { raftIndex } = await line.call().status();
     const before = !isLast && this.#mark?.cluster === line.clusterID ? this.#mark : undefined;
@@ -69,7 +69,7 @@ export class SourceUsers {
     return mark;
   }
 
-  /** Undefined if they have changed since the last snapshot. `isLast`: a change that goes unnoticed now is lost. */
+  /** The cached users, or undefined if they have changed since the last snapshot. `isLast`: a change that goes unnoticed now is lost. */
   async known(isLast: boolean): Promise<Users | undefined> {
     const mark = await this.#source.use((line) => this.mark(line, isLast));
     if (!mark.hasAny) return none;
@@ -82,7 +82,7 @@ export class SourceUsers {
     return isSame && mark.isOn === hasAuth(holdings) ? users : undefined;
   }
 
-  /** `isLast`: behind the fence, where a health check can turn new connections away. */
+  /** Reads the users from a new snapshot. `isLast`: behind the fence, where a health check can turn new connections away. */
   async read(isLast: boolean): Promise<Users> {
     const readAt = async (line: SourceLine) => {
       await using file = await saveSnapshot(line, { folder: this.#folder, revision: await line.call().catchUp() });
@@ -98,7 +98,9 @@ export class SourceUsers {
   }
 }
 
-/** Adding the role of a fence is one change. So the fence alone needs no snapshot, for which the source would accept no writes. */
+/**
+ * The snapshot's auth revision, plus one for each fence role added since. So the fence alone needs no snapshot, for which the source would accept no writes.
+ */
 const revisionWith = ({ auth, authRevision }: StoredHoldings, fences: readonly string[]): bigint =>
   authRevision + BigInt(fences.filter((role) => !auth.some((each) => 'role' in each && each.role === role)).length);
 
@@ -115,7 +117,7 @@ async function markAt(line: SourceLine, before: Mark | undefined): Promise<Mark>
   return { ...found, fences: roles.filter(isFence), hasAny: users.length > 0 || !roles.every(isFence) };
 }
 
-/** Etcd 3.4 has the number only in its metrics. Behind a Service, those can be of a member that is behind. */
+/** The auth state of etcd 3.4, which has the auth revision only in its metrics. Behind a Service, those can be of a member that lags. */
 async function versionOfOld(line: SourceLine): Promise<Pick<Mark, 'isOn' | 'revision'>> {
   const isOn = await isEnabledByLogin(line.call());
   await line.call().catchUp();

@@ -1,4 +1,4 @@
-// What the source has told and the copy does not have yet, in its order. While the members are restored or away, it goes to the disk.
+// A queue of the source's changes that the standby does not have yet. While the members are restored or away, it spills to the disk.
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomUUID } from 'node:crypto';
@@ -8,7 +8,7 @@ import type { Entry } from '../history/entry.ts';
 /** One message to the members. */
 export interface Batch {
   readonly entries: Entry[];
-  /** With these entries, the copy has all writes that were acknowledged before this time. */
+  /** With these entries, the standby has all writes that were acknowledged before this time. */
   completeTime?: number;
 }
 
@@ -25,11 +25,12 @@ export const usualLimits: SpoolLimits = { batch: 2 ** 19, memory: 2 ** 23, disk:
 const overhead = 250;
 
 interface Piece {
-  /** Or the path of its file. */
+  /** The batch, or the path of its file. */
   content: Batch | string;
   bytes: number;
 }
 
+/** A queue of entry batches in memory that spills to the disk. */
 export class Spool implements Disposable {
   readonly #folder: string;
   readonly #limits: SpoolLimits;
@@ -62,7 +63,7 @@ export class Spool implements Disposable {
     this.#last(0).completeTime = time;
   }
 
-  /** The oldest batch. */
+  /** Removes and returns the oldest batch. */
   take(): Batch | undefined {
     const piece = this.#pieces.shift();
     if (piece === undefined) return undefined;
@@ -91,7 +92,7 @@ export class Spool implements Disposable {
     return content;
   }
 
-  /** The newest batches go, because the oldest are needed first. */
+  /** Moves batches to the disk while the memory is over its limit. The newest go, because the oldest are needed first. */
   #spill(): void {
     const [limits, bytes] = [this.#limits, this.#bytes];
     for (let at = this.#pieces.length - 1; bytes.memory > limits.memory && bytes.disk < limits.disk; at -= 1) {

@@ -1,6 +1,6 @@
-// One switch, as the feeder does it. The feeder begins nothing by itself: it promotes only after TakeOver, and ends the fence only after TakeBack.
+// One switch (cutover), as the feeder does it. The feeder begins nothing by itself: it promotes only after TakeOver, and ends the fence only after TakeBack.
 // Each step finds out what an earlier feeder has done of it, so an order can be repeated at any time.
-// Danger avoided: the source accepts a write that the copy does not get.
+// Danger avoided: the source accepts a write that the standby does not get.
 import { wordsOf } from '../failure.ts';
 import { AttemptFence, Expired, type FenceTools } from './attempt-fence.ts';
 import type { Copying } from './copying.ts';
@@ -20,12 +20,13 @@ export interface SwitchTools extends FeedTools, FenceTools {
 const againMs = 50;
 const guardMs = 500;
 
-/** Longer than an election. After this, the copy takes over without the source. */
+/** How long a takeover waits for the source, longer than an election. After this, the standby takes over without it. */
 const forSourceMs = 3_000;
 
-/** Etcd gives a request up after 7 s. */
+/** How long an unanswered call can still take effect. Etcd gives a request up after 7 s. */
 const lateMs = 8_000;
 
+/** The state machine of one cutover: fence the source, and then take over or take back. */
 export class Switch {
   readonly operation: string;
   phase: SwitchState['phase'] | undefined;
@@ -38,7 +39,7 @@ export class Switch {
   #failure: SwitchState['failure'];
   #raisedAgain = 0;
 
-  /** `clusterID`: of the copy. */
+  /** `clusterID`: of the standby. */
   constructor(operation: string, clusterID: string, tools: SwitchTools) {
     this.operation = operation;
     this.#attempt = new AttemptFence(clusterID, operation, tools);
@@ -55,7 +56,7 @@ export class Switch {
     return this.phase === 'TakingOver' || this.phase === 'TakenOver';
   }
 
-  /** `ageMs`: of the order. */
+  /** Starts fencing, or renews the order. `ageMs`: how long it has been in transit. */
   fence(copying: Copying, ageMs: number): void {
     this.#attempt.renew(ageMs);
     if (this.phase === undefined) void this.#do('Fencing', 'Equal', (signal) => this.#fence(copying, signal), copying);
@@ -75,7 +76,7 @@ export class Switch {
     void this.#do('TakingBack', 'TakenBack', (signal) => this.#takeBack(signal));
   }
 
-  /** Another switch takes the place of this one. */
+  /** Aborts this switch, because another one takes its place. */
   end(): void {
     this.#forward.abort();
     this.#order.abort();
@@ -156,7 +157,7 @@ export class Switch {
     await members.finish();
   }
 
-  /** The order can come long after the comparison, and somebody can have ended the alarm in between. */
+  /** Fences again and replicates any last writes. The order can come long after the comparison, and somebody can have ended the alarm in between. */
   async #lastWrites(copying: Copying, signal: AbortSignal): Promise<void> {
     const { bell } = this.#tools;
     const late = AbortSignal.any([signal, AbortSignal.timeout(forSourceMs)]);
@@ -177,7 +178,7 @@ export class Switch {
       await unless(late, copying.feeding.giveUsers('BehindFence')).catch(() => undefined);
   }
 
-  /** Undefined if the source does not answer until `late`. */
+  /** Raises the fence again if necessary, and reads the source's last revision. Undefined if the source does not answer until `late`. */
   async #lastAtSource(late: AbortSignal, signal: AbortSignal) {
     const ask = async () => ({
       wasOpen: await this.#keep(signal),
@@ -197,7 +198,7 @@ export class Switch {
     return wasOpen;
   }
 
-  /** For as long as the source answers. Its operator or a person can end the alarm. */
+  /** Keeps the fence up after the takeover, for as long as the source answers. Its operator or a person can end the alarm. */
   async #guard(): Promise<void> {
     const { stopping } = this.#tools;
     for (; !stopping.aborted; await pause(guardMs, stopping)) {
@@ -214,7 +215,7 @@ export class Switch {
     const { source, users } = this.#tools;
     await this.#attempt.end(signal);
     const refreshed = source.use((line) => users.mark(line, true)).then(this.#tools.look);
-    // Only makes the answer current. The next look does the same, and reports its error.
+    // Only makes the answer current. The next poll does the same, and reports its error.
     await unless(AbortSignal.timeout(guardMs), refreshed).catch(() => undefined);
     if (!this.#attempt.isUnsure) return;
     // If this fails, the state shows the fence, and the operator orders EndFence.
@@ -226,7 +227,7 @@ class NotFollowing extends Error {}
 
 const notFollowing = ({ problem }: Copying): Error => new NotFollowing(problem?.message ?? 'The copy does not follow.');
 
-/** The work gets a signal that is also aborted when this feeding ends. */
+/** Runs the work with a signal that is also aborted when this replicator ends. Then it rejects. */
 async function whileFed(
   copying: Copying,
   feeding: Feeding,

@@ -5,6 +5,7 @@ import type { SourceUsers } from './source-users.ts';
 import type { SpoolLimits } from './spool.ts';
 import type { Bell } from './waiting.ts';
 
+/** The task, folders and helpers that all parts of the feeder share. */
 export interface FeedTools {
   readonly task: FeedTask;
   /** Has the mounted folders. */

@@ -3,7 +3,7 @@ import { etcdError } from '../../etcd/grpc-errors.ts';
 import { Failure, wordsOf } from '../failure.ts';
 import type { AskPerson, BeginAgain, FeedTrouble } from '../protocol/feed-task.ts';
 
-/** The feeder tries again. */
+/** An error that the feeder reports, and retries by itself. */
 export class Trouble extends Error {
   override readonly name = 'Trouble';
   readonly why: FeedTrouble;
@@ -13,7 +13,7 @@ export class Trouble extends Error {
   }
 }
 
-/** The copy cannot go on from what it has. */
+/** An error that stops replication: the standby cannot go on from what it has. */
 export class Halt extends Error {
   override readonly name = 'Halt';
   readonly why: BeginAgain | AskPerson;
@@ -27,11 +27,13 @@ export type Problem = Trouble | Halt;
 
 const longest = 200;
 
+/** The cause and the truncated message of an error, as the feeder's state has them. */
 export const shown = <Cause>({ why, message }: { readonly why: Cause; readonly message: string }) => ({
   cause: why,
   message: message.length > longest ? `${message.slice(0, longest - 1)}…` : message,
 });
 
+/** The path of a field of `standby.endpoints`, quoted for a message. */
 export const field = (name: 'urls' | 'username' | 'passwordSecret' | 'tlsSecret'): string =>
   `\`standby.endpoints.${name}\``;
 
@@ -47,7 +49,7 @@ function known(error: unknown): Problem | undefined {
   return error instanceof Error && error.cause !== undefined ? known(error.cause) : undefined;
 }
 
-/** For whatever a call to the source has thrown. */
+/** Classifies whatever a call to the source has thrown. */
 export function ofSource(error: unknown): Problem {
   const found = known(error);
   if (found !== undefined) return found;
@@ -66,14 +68,14 @@ export function ofSource(error: unknown): Problem {
   return new Trouble(code === 'Refused' ? 'SourceRefused' : 'SourceUnreachable', `${wordsOf(message)}.`);
 }
 
-/** The same for the members of the copy. */
+/** Classifies whatever a call to a member of the standby has thrown. */
 export const ofMembers = (error: unknown, who = 'A member of the copy'): Problem =>
   known(error) ?? new Trouble('MembersUnreachable', `${wordsOf(etcdError(who, error))}.`);
 
-/** Such a halt ends by itself when the right source answers again. */
+/** Whether the source is another cluster, or went back in time. Such a halt ends by itself when the right source answers again. */
 export const isAboutSource = (error: unknown): error is Halt =>
   error instanceof Halt && ['OtherCluster', 'LowerRevision', 'LowerTerm'].includes(error.why);
 
-/** In place of Compacted, for a source that is in doubt. */
+/** The halt in place of Compacted, for a source that has possibly gone back in time. */
 export const beyondComparison = (): Halt =>
   new Halt('OtherHistory', 'The source has gone back in time, and has compacted the revisions that the copy has.');

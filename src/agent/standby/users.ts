@@ -1,4 +1,4 @@
-// Users, roles and the hashes of passwords, and the entries that give a copy those of its source. Pure.
+// Users, roles and the hashes of passwords, and the entries that give a standby those of its source. Pure.
 import { fenceRoles, type AuthEntry } from '../../etcd/auth.ts';
 import { same } from '../../values/same.ts';
 import type { StoredHoldings } from '../history/holdings.ts';
@@ -15,11 +15,11 @@ const entriesOf = ({ auth, passwords }: Users): readonly AuthEntry[] =>
     entry.kind === 'User' && !passwords.has(entry.user) ? { ...entry, hasNoPassword: true } : entry,
   );
 
-/** Members with etcd 3.4 can only be given a password, and not its hash. */
+/** The users whose password differs, each with the wanted hash. Members with etcd 3.4 can only be given a password, and not its hash. */
 export const changedPasswords = (have: Users, wanted: Users): readonly (readonly [string, string])[] =>
   [...wanted.passwords].filter(([user, hash]) => have.passwords.get(user) !== hash);
 
-/** None if both are equal. */
+/** The raft requests that turn the users, roles and passwords `have` into `wanted`. None if both are equal. */
 export function userChanges(have: Users, wanted: Users): readonly Uint8Array[] {
   const [before, after] = [entriesOf(have), entriesOf(wanted)];
   // No call gives a user without a password one. So it goes with all its roles, and root only while authentication is off.

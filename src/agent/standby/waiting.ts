@@ -1,7 +1,7 @@
 // How the parts of the feeder wait for each other.
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Whoever changes something rings, and whoever waits looks again. */
+/** Condition variable: `notify()` makes all waiters recheck their predicate. */
 export class Bell {
   readonly #waiting = new Set<() => void>();
 
@@ -9,7 +9,7 @@ export class Bell {
     for (const wake of this.#waiting) wake();
   };
 
-  /** Throws what `isSo` throws, and the reason of the signal. */
+  /** Resolves once `isSo` holds. Throws what `isSo` throws, and the reason of the signal. */
   async until(isSo: () => boolean, signal: AbortSignal): Promise<void> {
     for (signal.throwIfAborted(); !isSo(); signal.throwIfAborted()) {
       const { promise, resolve } = Promise.withResolvers<void>();
@@ -23,7 +23,7 @@ export class Bell {
   }
 }
 
-/** One after the other, also after a failure. */
+/** Runs asynchronous work one after the other, also after a failure. */
 export class Turns {
   #last: Promise<unknown> = Promise.resolve();
 
@@ -35,11 +35,11 @@ export class Turns {
   }
 }
 
-/** Ends early with the signal, and never throws: the abort is its only error. */
+/** Sleeps, and ends early with the signal. Never throws: the abort is its only error. */
 export const pause = (milliseconds: number, signal: AbortSignal): Promise<void> =>
   delay(milliseconds, undefined, { signal }).catch(() => undefined);
 
-/** The work goes on, but nobody waits for it any more. */
+/** Awaits the work, or rejects when the signal aborts. The work then goes on, but nobody waits for it any more. */
 export async function unless<T>(signal: AbortSignal, work: Promise<T>): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const end = () => reject(signal.reason);
