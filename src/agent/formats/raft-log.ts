@@ -1,6 +1,6 @@
 // The write-ahead log of a stopped member: files of records, each with a checksum over all records before it. A record has a length, and then
 // a message of protobuf. After the last record, the file has zeros.
-// Why the agent changes the log of a copy: docs/decisions/0020-lost-quorum.md
+// Why the agent changes the log of a clone: docs/decisions/0020-lost-quorum.md
 import { createReadStream } from 'node:fs';
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';

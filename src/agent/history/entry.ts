@@ -22,7 +22,7 @@ export type Content =
   | { readonly kind: 'Compaction'; readonly limit: bigint }
   /** All users and roles, without passwords. Only the last of these entries counts. */
   | { readonly kind: 'Auth'; readonly auth: readonly AuthEntry[] }
-  /** HashKV of the source at a revision up to that of the entry. Comparable if the copy has the same `compactRevision`; zero: none. */
+  /** HashKV of the source at a revision up to that of the entry. Comparable if the replayed data has the same `compactRevision`; zero: none. */
   | { readonly kind: 'Hash'; readonly hash: DataHash };
 
 /** Whether an etcd at revision `copy` still needs this entry. Other kinds than transactions do no harm twice, and a later transaction can need them. */

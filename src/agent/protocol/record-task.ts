@@ -67,7 +67,7 @@ export interface HistoryState {
   readonly storedSnapshots?: StoredSnapshots;
   /** The total size of all segments. */
   readonly bytes: number;
-  /** The name of the manifest of the snapshot where `from` begins, or began in the last hour. No retention is allowed to delete it, and older bases are not needed. */
+  /** The manifest name of the snapshot where `from` begins, or began in the last hour. No retention may delete it, and older bases are not needed. */
   readonly oldestBase?: string;
   /** The base for a restore to the latest point. Absent while the newest writes have none. */
   readonly newestBase?: {

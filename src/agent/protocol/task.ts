@@ -117,7 +117,7 @@ export interface CompareTask {
 /** Turns off what would stop the new cluster, and then atomically makes the restored data the data of the member. */
 export interface FinishTask extends RestoredVolume {
   readonly kind: 'Finish';
-  /** A copy of an old member, which is no longer needed. */
+  /** The folder with the clone of an old member, which is no longer needed. */
   readonly copy?: string;
   /** `TurnOff`: also authentication. Users and roles stay in the data. `Require`: data without authentication is refused. */
   readonly auth: 'Keep' | 'TurnOff' | 'Require';
@@ -130,7 +130,7 @@ export interface CopyTask extends RestoredVolume {
   readonly kind: 'Copy';
   /** The data directory of the old member. */
   readonly from: string;
-  /** Where the copy is made, on the volume of the new member. The command `forcedCommand` in src/etcd/restore.ts starts it. */
+  /** Where the clone is made, on the volume of the new member. The command `forcedCommand` in src/etcd/restore.ts starts it. */
   readonly copy: string;
 }
 
