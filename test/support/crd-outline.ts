@@ -1,4 +1,4 @@
-// What manifests and scripts rely on in a CRD, without the texts for people, and what a later CRD breaks of it.
+// Extracts the parts of a CRD that manifests and scripts rely on, without descriptions, and finds breaking changes in a later CRD.
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
 import { unlessStored, type Rule } from '../../src/crd/schema/schema.ts';
@@ -87,7 +87,7 @@ const withoutHint = (pattern: unknown): unknown =>
 
 const [storedPasses = ''] = unlessStored({ rule: 'RULE', message: '' }).rule.split('RULE');
 
-/** Each other keyword must stay as it is. */
+/** The compatible changes, by keyword. Any other keyword must stay as it is. */
 const allowed: Readonly<Record<string, Allows>> = {
   shortNames: moreItems,
   categories: moreItems,

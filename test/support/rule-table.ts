@@ -1,5 +1,5 @@
-// A table of the answers of one rule. Each case has a title, an observation, and the reason and steps of the answer.
-// No case has the words of an answer: the screens in test/fixtures have them.
+// Table-driven tests for one rule. Each case has a title, an observation, and the reason and steps of the verdict. Cases do not check wording: the golden
+// files in test/fixtures do.
 import { expect, test } from '@jest/globals';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Rule } from '../../src/controllers/cluster/gates/rule.ts';
@@ -56,6 +56,7 @@ function valuesOf(rule: Rule, o: Observed, { mentions = [] }: Values) {
   };
 }
 
+/** Runs the rule, and returns its verdict without the messages. */
 export function said(rule: Rule, o: Observed): Said | undefined {
   const verdict = rule.decide(o);
   if (verdict === undefined) return undefined;

@@ -1,4 +1,4 @@
-// Printed screens: files that hold what a test prints. `npm run check -- --write` writes them again, and their diff is the review.
+// Golden files: they hold the expected output of a test. `npm run check -- --write` regenerates them, and their diff is the review.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect } from '@jest/globals';
 

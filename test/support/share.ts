@@ -1,16 +1,16 @@
-// How much is run of what takes long. WORLDS=few runs little of it, as `npm run check` and `npm test` do. WORLDS=many runs a large selection,
-// as Jest does without the variable. WORLDS=all leaves nothing out. The choice is always the same.
+// Samples the cases of slow tests, deterministically. WORLDS=few runs few of them, as `npm run check` and `npm test` do. WORLDS=many runs a large selection,
+// as Jest does without the variable. WORLDS=all runs all.
 
 const share = process.env['WORLDS'];
 export const isWhole = share === 'all';
 
-/** About one in so many. */
+/** About one in `many` items, or all with WORLDS=all. */
 export function* oneIn<T>(many: number, items: Iterable<T>): Generator<T> {
   const draw = drawing(many);
   for (const item of items) if (isWhole || draw() < 1 / many) yield item;
 }
 
-/** All, or the first and about one in eight of the others. */
+/** All items, or with WORLDS=few the first and about one in eight of the others. */
 export function* shareOf<T>(items: Iterable<T>): Generator<T> {
   const draw = drawing(8);
   let isFirst = true;
@@ -20,7 +20,7 @@ export function* shareOf<T>(items: Iterable<T>): Generator<T> {
   }
 }
 
-/** Numbers from 0 up to 1, spread well enough (mulberry32). */
+/** A seeded generator of numbers in [0, 1) (mulberry32). */
 export function drawing(seed: number): () => number {
   let state = seed;
   return () => {

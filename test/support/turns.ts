@@ -1,4 +1,4 @@
-// Whether replicas have worked in a namespace one after the other. Two that work at the same time would write in turns.
+// Checks that operator replicas worked in a namespace one after the other. The writes of two concurrent ones would interleave.
 
 const runsOf = (names: readonly string[]): readonly string[] => names.filter((name, at) => name !== names[at - 1]);
 

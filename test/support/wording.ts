@@ -1,4 +1,4 @@
-// What a program can check in the words of a status, however they are worded. CONTRIBUTING.md has the other habits.
+// Lints status messages, however they are worded. CONTRIBUTING.md has the conventions that a program cannot check.
 
 /** The status cuts texts off at this length. */
 const longest = 200;
@@ -23,7 +23,7 @@ interface Words {
   readonly action?: string | undefined;
 }
 
-/** Only in `action` is there room for a long command. */
+/** Lints the three texts. Only `action` has room for a long command. */
 export const faultsOf = ({ message = '', next = '', action = '' }: Words = {}): readonly string[] =>
   [message.replaceAll('`', '"'), next.replaceAll('`', '"'), action].flatMap(faultsIn);
 
@@ -35,7 +35,7 @@ const command = /`((?:kubectl|etcdctl|echo|helm) [^`]+)`/g;
 export const commandsIn = (words?: Words): readonly string[] =>
   [...textOf(words).matchAll(command)].map(([, text = '']) => text);
 
-/** Outside of commands, in the order of the alphabet. */
+/** The member names mentioned outside of commands, sorted. */
 export function membersIn(words?: Words): readonly string[] {
   const prose = textOf(words).replaceAll(command, '');
   return [...new Set(prose.match(/\bshop-[a-z0-9]{5}\b(?!-)/g))].sort();

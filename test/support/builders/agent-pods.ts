@@ -43,7 +43,7 @@ export async function remove({ ground }: Working, name = at.name): Promise<void>
   await ground.others.delete(etcdSnapshots, { ...at, name }, (await ground.snapshot(name))?.metadata?.uid ?? '');
 }
 
-/** After each of these, the next pass creates the Pod of this kind. */
+/** After each of these, the next reconcile creates the Pod of this kind. */
 export const before = {
   snapshot: ({ ground }: Working) => ground.create(),
   verification: (working: Working) => store(working, { verify: 'Restore' }),
@@ -114,7 +114,7 @@ export function withAdded(pod: Pod, { as, at: place }: Added): Pod {
   return { ...pod, spec: { ...pod.spec, ...lists } };
 }
 
-/** Containers that `states` does not name wait for their turn. */
+/** The Pod with the status that a kubelet would report. Containers not in `states` are waiting. */
 export function reported(pod: Pod, phase: string, states: Readonly<Record<string, State>>): Pod {
   const statuses = (list: readonly { readonly name: string }[] = []) =>
     list.map(({ name }) => {

@@ -1,6 +1,7 @@
 // Writes certificates byte by byte, so also those that no library would make.
 import { constants, generateKeyPairSync, randomBytes, sign, X509Certificate, type KeyObject } from 'node:crypto';
 
+/** Encodes one DER element: tag, length and content. */
 export function der(tag: number, ...parts: readonly (Buffer | string | readonly number[])[]): Buffer {
   const content = Buffer.concat(
     parts.map((part) => (typeof part === 'string' ? Buffer.from(part) : Buffer.from(part))),

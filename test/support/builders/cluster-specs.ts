@@ -1,4 +1,4 @@
-// Specs of EtcdClusters that are taken and that are refused, with the sentences.
+// EtcdCluster specs that validation accepts or refuses, with the expected messages.
 import { withDefaults } from '../../../src/crd/defaults.ts';
 import type { EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import { messages, tooOld } from '../../../src/crd/schema/messages.ts';

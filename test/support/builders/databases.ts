@@ -18,7 +18,7 @@ export const databaseWithAuth = (): Buffer =>
     'latin1',
   );
 
-/** As etcd sends it. */
+/** Splits a snapshot into chunks as etcd streams it: the digest is the last chunk. */
 export function* piecesOf(file: Buffer, size = 32 * 1024): Generator<Buffer> {
   const end = file.length - 32;
   for (let at = 0; at < end; at += size) yield file.subarray(at, Math.min(at + size, end));

@@ -1,4 +1,4 @@
-// Members that have to go, for tables: what is observed of each.
+// Builders for table tests: observations of members that have to be replaced or removed.
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { leavingMembers } from '../../../src/controllers/cluster/gates/leaving.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
@@ -20,13 +20,13 @@ import {
   type Modifier,
 } from './observed.ts';
 
-/** Its claim was asked for by name, and is gone, and so is its Pod. */
+/** A voter whose PVC and Pod are gone. A read by name has confirmed that for the PVC. */
 export const lostVoter = (short: string): Member => ({
   ...member(short, voter(), noPod(), noClaim(), listedAs('voter')),
   claimGone: true,
 });
 
-/** It serves, on a claim that is being deleted. */
+/** A voter that still serves, on a PVC that is being deleted. */
 export const goingVoter = (short: string, ...modifiers: readonly MemberModifier[]): Member =>
   member(short, voter(), claim({ deleting: true }), ...modifiers);
 
@@ -38,11 +38,11 @@ export const downVoter = (short: string, ...modifiers: readonly MemberModifier[]
 export const connectedTo = (...shorts: readonly string[]): MemberModifier =>
   running({ activePeers: shorts.map((short) => `${short}1`) });
 
-/** So many results of its probes it has seen, by hex ID of a peer that it does not take for active; and it has connections to these. */
+/** Sets a member's probe result counts, by hex ID of each peer that it considers inactive. `shorts` are its active peers. */
 export const probing = (probes: Readonly<Record<string, number>>, ...shorts: readonly string[]): MemberModifier =>
   running({ activePeers: shorts.map((short) => `${short}1`), probes });
 
-/** It was seen to be down at every look for so long. */
+/** The member was down in every observation of the last `ms`. */
 export const downFor =
   (short: string, ms: number): Modifier =>
   (o) =>
@@ -99,5 +99,5 @@ export const namesOf = (...shorts: readonly string[]): readonly string[] => shor
 export const fates = (o: Observed): readonly string[] =>
   [...leavingMembers(o)].map(([{ name }, { kind }]) => `${name} ${kind}`);
 
-/** The causes in words, for a screen. */
+/** Why each member must leave, for a golden file. */
 export const whyTheyLeave = (o: Observed): string => [...leavingMembers(o)].map(([, { why }]) => why).join('\n');

@@ -7,7 +7,7 @@ import { now, running, unreachable, type MemberModifier, type Modifier } from '.
 export const gibi = 1024 ** 3;
 const quota = 4 * gibi;
 
-/** `file` and `used`: parts of a quota of 4 GiB. */
+/** A running member whose database size (`file`) and size in use (`used`) are these fractions of a 4 GiB quota. */
 export const filled = (file: number, used: number, more: Parameters<typeof running>[0] = {}): MemberModifier =>
   running({
     quota,

@@ -1,4 +1,4 @@
-// tls.crt, tls.key and ca.crt as people and their tools make them. A unit test and real etcd judge the same cases.
+// tls.crt, tls.key and ca.crt as people and their tools make them. A unit test and real etcd check the same cases.
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import type { ServerFiles } from '../../../src/pki/server-files.ts';
 import {
@@ -101,7 +101,7 @@ export const accepted: Readonly<Record<string, ServerFiles<Buffer>>> = {
   'names within the constraints of the CA': withBetween(inCluster, { extensions: [named(service, loopback)] }),
 };
 
-/** With the words that tell the cause. As they are, these files fail in etcd, in etcdctl or in the operator. */
+/** Unusable files, each with a part of the expected message. As they are, they fail in etcd, in etcdctl or in the operator. */
 export const refused: Readonly<Record<string, readonly [ServerFiles<Buffer>, string]>> = {
   'the CA first': [files(between.pem + leaf.pem, leaf.key, root.pem), 'wrong order'],
   'tls.crt as base64 twice': [files(base64(chain), leaf.key, root.pem), 'tls.crt is encoded as base64 twice'],

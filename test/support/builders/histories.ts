@@ -35,7 +35,7 @@ export class WrittenHistory {
   readonly store = new MemoryStore();
   readonly shelf = new Shelf(this.store, task.destination, task.cluster);
 
-  /** Begins a part with an empty segment, as the recorder does. */
+  /** Begins a timeline with an empty segment, as the recorder does. */
   async part(second: number, revision: number, more: Partial<Part> = {}): Promise<WrittenPart> {
     const chain = new Chain(this.shelf, [], { clusterID: 'cafe', begin: at(second), cause: 'NewCluster', ...more });
     const part = new WrittenPart(chain, revision);
@@ -43,7 +43,7 @@ export class WrittenHistory {
     return part;
   }
 
-  /** Takes less than a second. Returns the name of its manifest. */
+  /** Adds a snapshot that starts and completes at `second`. Returns the name of its manifest. */
   snapshot(second: number, revision: number, more: Partial<Manifest> = {}, recipients: readonly string[] = []): string {
     const startTime = rfc3339(at(second));
     const names = namesOf({ ...task, startTime });
@@ -59,7 +59,7 @@ export class WrittenHistory {
     return stretchesOf(await this.shelf.listing());
   }
 
-  /** The revisions of the base and of the transactions that a restore takes, or why there is no way. */
+  /** The revisions of the base and of the transactions that a restore applies, or why the target cannot be restored. */
   async restored(moment: Moment) {
     const way = wayTo(await this.stretches(), moment);
     if (way.kind !== 'Way') return way;

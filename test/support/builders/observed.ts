@@ -75,7 +75,7 @@ function budgetFor(voters: number): Pick<Observed, 'budget'> {
   return budget === undefined ? {} : { budget: { ...budget, metadata: { ...budget.metadata, uid: 'budget' } } };
 }
 
-/** These and no others; what is listed of them is the membership. */
+/** Replaces all members. Their `listed` entries become the membership. */
 export const members =
   (...all: readonly Member[]): Modifier =>
   (o) => ({
@@ -84,13 +84,13 @@ export const members =
     membership: { known: true, members: all.flatMap(({ listed }) => (listed === undefined ? [] : [listed])) },
   });
 
-/** On each node the images that its member is still to run have been asked for their versions. */
+/** On each member's node, the images that it is still to run have reported their versions. */
 export const imagesSeen: Modifier = (o) => ({
   ...o,
   members: o.members.map((m) => (versionsToCome(o, m).length === 0 ? m : { ...m, imagePod: imagePodOf(o, m) })),
 });
 
-/** It has shown all that is to come. */
+/** An image check Pod that has reported every version that the member is still to run. */
 export function imagePodOf(o: Observed, m: Member): ImagePodFacts {
   const {
     cluster: { spec },
@@ -129,14 +129,14 @@ export const withStatus =
     return { ...o, cluster: { ...o.cluster, status: { ...before, ...changes } } };
   };
 
-/** Nothing is there yet but the object. */
+/** Only the EtcdCluster exists: no status, members or Services. */
 export const unborn: Modifier = (o) => {
   const { budget: _, ...rest } = o;
   const { status: __, ...object } = o.cluster;
   return { ...rest, cluster: object, members: [], membership: { known: false, why: 'no member runs' }, services: [] };
 };
 
-/** The names of its first members are recorded, and it has no identity yet. */
+/** The names of the first members are recorded, and the cluster has no ID yet. */
 export const beingBorn =
   (...all: readonly Member[]): Modifier =>
   (o) => {
@@ -157,7 +157,7 @@ export const budgetOf =
     return { ...rest, ...budgetFor(voters) };
   };
 
-/** The last observation saw how many entries the learner had to catch up. */
+/** In the previous observation, the learner lagged by this many entries. */
 export const seenBefore =
   (short: string, entries: number): Modifier =>
   (o) => ({ ...o, earlier: { now: now - 250, numbersAt: now, learners: { [`${short}1`]: entries }, since: {} } });
@@ -207,7 +207,7 @@ export const voter = (): MemberModifier => (m) =>
 export const learner = (): MemberModifier => (m) =>
   [listedAs('learner'), latched(), running(), ticket('voided')].reduce((all, modify) => modify(all), m);
 
-/** Etcd has heard of it; its process never joined. */
+/** Added to etcd as a learner, but its process never joined. */
 export const added =
   (): MemberModifier =>
   (m): Member => ({ ...m, listed: { id: idOf(m), name: '', peerURLs: [m.peerURL], isLearner: true } });
@@ -222,6 +222,7 @@ export const published = (): MemberModifier => (m) =>
 
 const idOf = (m: Member): string => `${m.name.at(-1) ?? ''}1`;
 
+/** Gives the member the complete latch of a started member. */
 export const latched =
   (changes: Latch = {}): MemberModifier =>
   (m) => {
@@ -234,10 +235,12 @@ export const latched =
     return { ...m, latch: { ...m.latch, ...whole, ...changes } };
   };
 
+/** Replaces the member's latch. */
 export const latch =
   (is: Latch): MemberModifier =>
   (m) => ({ ...m, latch: is });
 
+/** Overrides facts of the member's Pod, if it has one. */
 export const pod =
   (changes: Partial<PodFacts>): MemberModifier =>
   (m) =>
@@ -279,7 +282,7 @@ export const unreachable =
   (why = 'no answer within 3 s', is: Omit<Unreachable, 'reachable' | 'why'> = {}): MemberModifier =>
   (m) => ({ ...m, answer: { reachable: false, why, ...is } });
 
-/** Down, in the words of its container. */
+/** The container has exited with this message, and the member is unreachable. */
 export const down =
   (message = 'etcd ended with code 1 (Error)', cause?: EndCause): MemberModifier =>
   (m) =>
@@ -295,7 +298,7 @@ export const noService = (): MemberModifier => (m) => {
   return rest;
 };
 
-/** And with the claim goes what was latched on it. */
+/** Removes the PVC, and with it the latch. */
 export const noClaim = (): MemberModifier => (m) => {
   const { claim: _, ...rest } = m;
   return { ...rest, latch: {} };
@@ -312,7 +315,7 @@ export const claim =
   (m) =>
     m.claim === undefined ? m : { ...m, claim: { ...m.claim, ...changes } };
 
-/** `new` makes the cluster of a, b and c; `joins` has these members in its list. */
+/** Sets the member's ticket: `new` bootstraps the cluster of a, b and c; `joins` lists these members. */
 export const ticket =
   (is: 'new' | 'voided' | 'none' | { readonly joins: readonly string[] }): MemberModifier =>
   (m) => {
@@ -327,7 +330,7 @@ export const ticket =
 export const unchecked = (): MemberModifier => (m) =>
   m.ticket === undefined ? m : { ...m, ticket: { ...m.ticket, data: withoutBootCheck(m.ticket.data) } };
 
-/** The hash of each member, by its short name. They were asked for so many milliseconds. */
+/** Sets each member's data hash, by its short name. The comparison began `ms` ago. */
 export const compared =
   (hashes: Readonly<Record<string, string>>, ms = 10_000): Modifier =>
   (o) => {

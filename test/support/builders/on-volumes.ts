@@ -18,7 +18,7 @@ export const sized =
   (m) =>
     ofClass(className)(claim({ requested: bytes(size), capacity: bytes(size) })(m));
 
-/** It was asked to grow, and has not yet. */
+/** The PVC requests this size, and its volume has not grown yet. */
 export const asked = (size: string, growth?: ClaimFacts['growth']): MemberModifier =>
   claim({ requested: bytes(size), ...(growth === undefined ? {} : { growth }) });
 
@@ -26,7 +26,7 @@ export const asked = (size: string, growth?: ClaimFacts['growth']): MemberModifi
 export const madeFor = (size: string): MemberModifier =>
   pod({ podHash: hashesOf(exampleSpec({ storage: { size } }), settings, '3.6.16').pod });
 
-/** It does not follow the size, and this Pod was made for it. */
+/** Settings with an explicit quota, which does not follow the volume size. */
 const etcd = { ...exampleSpec().etcd, backendQuota: '1Gi' };
 export const quotaGiven = withSpec({ etcd });
 export const madeForGiven = pod({ podHash: hashesOf(exampleSpec({ etcd }), settings, '3.6.16').pod });
@@ -39,7 +39,7 @@ export const onVolume = (short: string, ...modifiers: readonly MemberModifier[])
 export const wants = (size: string, storage: Partial<Observed['cluster']['spec']['storage']> = {}): Modifier =>
   withSpec({ storage: { ...storage, size } });
 
-/** Volumes of these may grow, or not. */
+/** Sets for each StorageClass whether it allows volume expansion. */
 export const classesAre =
   (expandable: Readonly<Record<string, boolean>>): Modifier =>
   (o) => ({

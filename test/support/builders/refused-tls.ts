@@ -1,4 +1,4 @@
-// Specs with TLS that are accepted and refused, with the sentences. A part of cluster-specs.ts.
+// Specs with TLS that are accepted and refused, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
 import type { Refused, Written } from './cluster-specs.ts';
 

@@ -1,4 +1,4 @@
-// How etcd can't be tuned, nor told to look at its data: specs that are refused, with the sentences. A part of cluster-specs.ts.
+// Specs with invalid tuning or integrity settings, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
 import { deniedArguments, deniedPrefixes } from '../../../src/etcd/denied-arguments.ts';
 import type { Refused, Written } from './cluster-specs.ts';

@@ -1,4 +1,4 @@
-// Users and roles that are refused, with the sentences. A part of cluster-specs.ts.
+// Users and roles that are refused, with the expected messages. A part of cluster-specs.ts.
 import { messages } from '../../../src/crd/schema/messages.ts';
 import type { Refused, Written } from './cluster-specs.ts';
 

@@ -10,7 +10,7 @@ export const ran = (clusterID: string): Latch => ({
   started: '2026-01-01T00:00:00Z',
 });
 
-/** Nobody owns it, as is so of every claim. */
+/** An object of the earlier cluster. It has no owner, like every PVC. */
 export const left = (kind: Retained['kind'], short: string, changes: Partial<Retained> = {}): Retained => ({
   kind,
   name: nameOf(short),
@@ -25,7 +25,7 @@ export const left = (kind: Retained['kind'], short: string, changes: Partial<Ret
 export const claims = (...shorts: readonly string[]): Retained[] => shorts.map((short) => left('Claim', short));
 export const pods = (...shorts: readonly string[]): Retained[] => shorts.map((short) => left('Pod', short));
 
-/** Its owner is gone, and so will it be. */
+/** A Pod whose owner is gone, so garbage collection will delete it. */
 export const owned = (short: string, changes: Partial<Retained> = {}) =>
   left('Pod', short, { orphaned: false, ...changes });
 

@@ -1,4 +1,4 @@
-// Members in the middle of a rollout: the Pods of `old` members have an old spec, those of `now` members the current spec.
+// Members in the middle of a rollout: the Pods of `outdated` members have an old spec, those of `upToDate` members the current spec.
 import { hashesOf } from '../../../src/controllers/cluster/desired/pod.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import { exampleSpec, settings } from '../../unit/controllers/cluster/desired/example.ts';
@@ -25,12 +25,12 @@ export const restarts = (name: string) =>
   ({ kind: 'act', reason: 'RestartingMember', steps: [`EvictPod ${name}`] }) as const;
 export const waits = (reason: string) => ({ kind: 'wait', reason, holds: [] }) as const;
 
-/** It is midnight. */
+/** A maintenance window of one hour. The observation is at midnight. */
 export const windows = (schedule: string): Modifier =>
   withSpec({ maintenance: { windows: [{ schedule, duration: '1h' }] } });
 export const closedUntil2 = windows('0 2 * * *');
 
-/** Five seconds ago. */
+/** A restart was requested five seconds ago. */
 export const asked = (changes: Partial<NonNullable<Observed['restart']>> = {}): Modifier => {
   const restart = { at: moment - 5_000, operations: ['nightly'], ignoresWindows: false, ...changes };
   return (o) => ({ ...o, restart });
@@ -41,6 +41,7 @@ export const made = (seconds: number): MemberModifier => pod({ createdAt: moment
 
 const changes = { resources: { requests: { cpu: '2' } } };
 
-/** The spec has changed, and only Pods with `madeSince` have the change. */
+/** The spec has changed, and only Pods with `podWithChange` have the change. */
 export const specChanged = withSpec(changes);
+/** The hash of a Pod that has the change of `specChanged`. */
 export const madeSince = pod({ podHash: hashesOf(exampleSpec(changes), settings, '3.6.16').pod });

@@ -1,4 +1,4 @@
-// What an agent is asked for, the member that it asks, and the names that it uses in the store.
+// A snapshot task for the agent, the status of its member, and the object names that it uses in the store.
 import { Readable } from 'node:stream';
 import type { Tools } from '../../../src/agent/snapshot/take-snapshot.ts';
 import type { SnapshotTask } from '../../../src/agent/protocol/task.ts';

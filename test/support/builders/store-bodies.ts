@@ -5,7 +5,7 @@ import type { StoreCode } from '../../../src/errors.ts';
 
 export const megabytes = 1_000_000;
 
-/** The words of a store have no URL. */
+/** Matches a StoreError with this code, whose message has no URL. */
 export const failed = (code: StoreCode) => ({
   name: 'StoreError',
   code,

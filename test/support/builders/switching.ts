@@ -1,4 +1,4 @@
-// Observations of a copy that is ready to switch, and modifiers for each stage of its switch. The source has the Pods old-0 and old-1 behind Service old.
+// Observations of a standby that is ready to switch, and modifiers for each stage of its switch. The source has the Pods old-0 and old-1 behind Service old.
 import type { CopyState, FeederState, SourceState, SwitchState } from '../../../src/agent/protocol/feed-task.ts';
 import { switchID } from '../../../src/controllers/cluster/assess/standby/switch.ts';
 import { movedSelector } from '../../../src/controllers/cluster/gates/standby/clients.ts';
@@ -123,7 +123,7 @@ export const oldAre =
 export const oldService = (changes: Partial<OldService>): Modifier =>
   oldAre(({ services }) => ({ services: services.map((each) => ({ ...each, ...changes })) }));
 
-/** Default: all of them. */
+/** Changes the source Pod named `only`, or all of them. */
 export const oldPods = (changes: Partial<OldPod>, only?: string): Modifier =>
   oldAre(({ pods }) => ({
     pods: pods.map((each) => ((only ?? each.name) === each.name ? { ...each, ...changes } : each)),

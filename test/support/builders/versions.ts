@@ -24,7 +24,7 @@ type Reachable = NonNullable<Parameters<typeof running>[0]>;
 /** Undefined: it does not say. */
 type Says = { readonly [K in keyof Reachable]?: Reachable[K] | undefined };
 
-/** A voter that was made to run this version, and says these things. */
+/** A voter that was made to run this version. `says` overrides what it reports. */
 export const at = (
   version: string,
   short: string,
@@ -52,12 +52,12 @@ export const at = (
   );
 };
 
-/** Of which the images have been seen on each node. */
+/** Sets spec.version. Its images are already verified on each node. */
 export const wants =
   (version: string): Modifier =>
   (o) =>
     imagesSeen(withSpec({ version })(o));
 
-/** Three of them. */
+/** Three voters of this version. */
 export const all = (version: string, says: Says = {}, ...modifiers: readonly MemberModifier[]): Modifier =>
   members(...['a', 'b', 'c'].map((short) => at(version, short, says, ...modifiers)));

@@ -18,7 +18,7 @@ export const state = (term: number, vote: number, commit: number): WalRecord => 
   type: 3,
   fields: { 1: term, 2: vote, 3: commit },
 });
-/** The last entry of a copy: the member becomes a voter. */
+/** The last entry of a standby: the member becomes a voter. */
 export const promotion = (term: number, index: number, id: bigint): WalRecord => {
   const context = Buffer.from(`{"id":${String(id)},"isPromote":true}`);
   return { type: 2, fields: { 1: 1, 2: term, 3: index, 4: message({ 1: 0, 2: 0, 3: id, 4: context }) } };

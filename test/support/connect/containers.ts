@@ -1,4 +1,4 @@
-// What each sample makes of a kube-apiserver. The guide links to the source that does the same.
+// The kube-apiserver container that each sample results in. The guide links to the upstream source that does the same.
 import { parse } from 'yaml';
 import type { Container } from './control-plane.ts';
 import { settingsOf } from './page.ts';

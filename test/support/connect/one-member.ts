@@ -72,7 +72,7 @@ export class OneMember implements Site, AsyncDisposable {
     await this.#start();
   }
 
-  /** Resolves to the end of the old certificates: the member refuses them from then on. */
+  /** Renews all certificates. Resolves to a function that revokes the old ones. */
   async renew(): Promise<() => Promise<void>> {
     const old = [...this.#leaves.values()].map(({ pair }) => new X509Certificate(pair.certificate).serialNumber);
     await this.#members.show(this.#place, await this.#members.leaf(this.#issuer));
@@ -96,7 +96,7 @@ export class OneMember implements Site, AsyncDisposable {
     await this.renew();
   }
 
-  /** The last step. */
+  /** The last step of a CA rotation. */
   async forgetFormer(): Promise<void> {
     this.#other = undefined;
     await this.#members.trust(this.#place, this.#issuer);

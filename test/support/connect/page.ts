@@ -42,7 +42,7 @@ export function blocksUnder(heading: string): readonly string[] {
 /** The first sample of a guide is for the operator. */
 export const objectOf = (guide: string): UserSample | ClusterSample => parse(blocksUnder(guide)[0] ?? '');
 
-/** The last one is for the software of the guide. */
+/** The last sample of a guide, which configures its software. */
 export const settingsOf = (guide: string): string => blocksUnder(guide).at(-1) ?? '';
 
 export const clusterSample = (name: string): ClusterSample =>

@@ -1,4 +1,4 @@
-// What the software of a guide finds around it, and what tests do with that software.
+// The environment of an application from a guide (Secrets and Services), and what tests do with that application.
 import { mkdtemp, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -9,6 +9,7 @@ import { until } from '../e2e/wait.ts';
 /** By the keys of a Secret. */
 export type Files = Readonly<Record<string, string>>;
 
+/** Gives an application its Secrets and the addresses of Services. */
 export interface Site {
   /** Throws if there is no such Secret. */
   secret(name: string): Promise<Files>;
@@ -17,14 +18,14 @@ export interface Site {
 }
 
 export interface Application extends AsyncDisposable {
-  /** What happens without a person after Secrets have changed: mounted files change. */
+  /** Updates the mounted files after Secrets have changed, as a kubelet does. */
   follow(): Promise<void>;
   restart(): Promise<void>;
   /** Writes, and sees the write. Throws if etcd does not serve the application. */
   use(): Promise<void>;
 }
 
-/** A client needs a moment to connect to a member that has restarted. */
+/** Retries `use`: a client needs a moment to reconnect to a restarted member. */
 export const works = (application: Application, when: string): Promise<void> =>
   until(`the application to work ${when}`, async () => ({ is: await application.use() }), 90);
 

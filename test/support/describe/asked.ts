@@ -1,4 +1,4 @@
-// Wishes of users: another size, a pause, hibernation, a deletion, and some that are impossible.
+// Situations that users request: another size, a pause, hibernation, a deletion, and some that are impossible.
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { admissionPolicies, admissionPolicyBindings, claims, pods, services } from '../../../src/kube/objects.ts';
 import { apply, remove, turn, whenDeleted } from '../loop/lifecycle.ts';

@@ -9,7 +9,7 @@ import { volumesAndImages } from './volumes.ts';
 
 export const situations: readonly Situation[] = [...asked, ...down, ...volumesAndImages, ...etcd, ...permissions];
 
-/** Until the plan has the reason of the situation. */
+/** Plays the situation until the plan has its reason. */
 export async function play({ spec = {}, happens, until }: Situation): Promise<Scene> {
   const scene = new Scene();
   if (spec !== 'never') await scene.begin(spec);

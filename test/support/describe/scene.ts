@@ -1,4 +1,4 @@
-// A cluster with fakes around it, and an operator. At every look the status is compared with the real state.
+// A cluster with fakes around it, and an operator. After every reconcile the status is compared with the real state.
 import { natureOf } from '../../../src/crd/reasons.ts';
 import type { EtcdClusterStatus, MemberStatus } from '../../../src/crd/schema/etcdcluster.ts';
 import { claims, pods, type Kind, type KubeObject } from '../../../src/kube/objects.ts';
@@ -26,7 +26,7 @@ export class Scene {
     this.#before = [...this.operator.events];
   }
 
-  /** One pass, and two seconds. */
+  /** Reconciles once, checks the status against the real state, and advances the fakes by two seconds. */
   async look(): Promise<void> {
     const truth = await truthOf(this.ground);
     await this.operator.pass();
@@ -47,7 +47,7 @@ export class Scene {
     throw new Error(`never ${reason}, but ${plan?.reason ?? ''}: ${plan?.message ?? ''}`);
   }
 
-  /** With looks often enough that no timer ends. */
+  /** Advances the clock, and reconciles often enough that no timer is reset. */
   async minutes(count: number): Promise<void> {
     for (let i = 0; i < count * 2; i += 1) {
       this.ground.now += 28_000;

@@ -7,7 +7,7 @@ export interface Situation {
   /** The spec of the cluster before. `never`: there is no cluster before. */
   readonly spec?: SpecChanges | 'never';
   readonly happens: (s: Scene) => Promise<void>;
-  /** The text is taken when the plan has this reason. Default: after four looks. */
+  /** The text is taken when the plan has this reason. Default: after four ticks. */
   readonly until?: string;
   /** The situation changes by itself: the next observation has another status. */
   readonly passes?: true;

@@ -57,7 +57,7 @@ export function expectTrue(truth: Truth, { metadata, status, spec }: EtcdCluster
 const find = ({ conditions }: EtcdClusterStatus, type: string) => conditions?.find((c) => c.type === type);
 const isTrue = (status: EtcdClusterStatus, type: string): boolean => find(status, type)?.status === 'True';
 
-/** Exactly one of the three is True. None is True if the spec asks for the state and a member is unhealthy. */
+/** Exactly one of Ready, Reconciling and Stalled is True. None is if the spec asks for the state and a member is unhealthy. */
 function expectHeadline(status: EtcdClusterStatus): void {
   const headlines = ['Ready', 'Reconciling', 'Stalled'].filter((type) => isTrue(status, type));
   const isOnPurpose = natureOf(status.plan?.reason ?? '') === 'purpose';

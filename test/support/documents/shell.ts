@@ -10,7 +10,7 @@ import type { Command } from './commands.ts';
 export interface Shell extends AsyncDisposable {
   /** Has the folder `manifests`, as a checkout. */
   readonly folder: string;
-  /** Resolves to the output, with the complaints. Throws if a command fails, or if the output lacks what the document shows. */
+  /** Resolves to the output, with stderr. Throws if a command fails, or if the output lacks what the document shows. */
   run(commands: readonly Command[]): Promise<string>;
 }
 

@@ -53,7 +53,7 @@ export interface Api extends AsyncDisposable {
   raw(method: string, path: string, options?: { body?: object; deadlineMs?: number }): Promise<string>;
 }
 
-/** Opens the way to the API server of this kubeconfig. */
+/** Starts `kubectl proxy` for this kubeconfig, and returns a client for it. */
 export async function openApi(kubectl: string, kubeconfig: string): Promise<Api> {
   const folder = await mkdtemp(join(tmpdir(), 'e2e-api-'));
   const socketPath = join(folder, 'socket');
@@ -125,7 +125,7 @@ async function* follow<T>(open: Open, path: string, signal: AbortSignal): AsyncG
   }
 }
 
-/** Not `readline`, which throws where nobody listens when its input is broken off. */
+/** Splits a response into lines. Not `readline`, which throws an unhandled error when its input is aborted. */
 async function* linesOf(answer: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const decoder = new TextDecoder();
   let rest = '';
@@ -169,7 +169,7 @@ export function pathOf(kind: Kind<KubeObject>, at: Place): string {
   return `${root}${space}/${kind.plural}${name}${query}`;
 }
 
-/** Of a collection, of which a name leaves one object. */
+/** The path that watches a collection, or one object of it if a name is given. */
 function watchPath(kind: Kind<KubeObject>, { namespace, name, labels }: Place): string {
   const query = new URLSearchParams({
     watch: 'true',

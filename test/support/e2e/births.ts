@@ -1,5 +1,5 @@
-// Everything that ever was of a cluster, so that it can be said that a thing was done exactly once: claims and Pods by a watch, which
-// misses none, and the IDs in the membership list by many observations.
+// Counts all that a cluster ever had, to assert that something was done exactly once: PVCs and Pods by a watch, which misses none, and member IDs by polling
+// the membership list.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { listMembers } from './etcd.ts';
@@ -11,7 +11,7 @@ import type { Trial } from './scenario.ts';
 const lookAgainMs = 300;
 
 export interface Births {
-  /** Breaks the promise unless exactly this many there ever were, those at the beginning included. */
+  /** Fails unless exactly this many ever existed, including those at the start. */
   check(exactly: { readonly claims: number; readonly pods: number; readonly memberIDs: number }): void;
 }
 
