@@ -1,4 +1,4 @@
-// What each member says of itself when the operator asks it.
+// Simulates the status response that each member gives the operator.
 import type { AlarmFacts, Answer } from '../../src/controllers/cluster/observed/answer.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
 import { clusterID } from './member-of.ts';
@@ -7,7 +7,7 @@ import { foreignID, healthyVoters, idOf, isListed, isSeen, isUp, runs, type Worl
 
 export const farBehind = 100_000;
 
-/** Bytes. Enough for a defragmentation to pay. */
+/** The backend quota: large enough for a defragmentation to be worthwhile. */
 const quota = 2 ** 30;
 
 export function answersOf(w: World): (m: WorldMember) => Answer {
@@ -52,7 +52,7 @@ const alarms: Readonly<Record<World['alarm'], readonly AlarmFacts[]>> = {
   CORRUPT: [{ type: 'CORRUPT' }],
 };
 
-/** And what each voter tells in its metrics: with whom it is connected, above all. */
+/** Adds what each voter reports in its metrics, above all its peer connections. */
 export const withPeers = (w: World, members: readonly Member[]): readonly Member[] =>
   members.map((m) => {
     const of = w.members.find(({ name }) => name === m.name);
@@ -64,7 +64,7 @@ export const withPeers = (w: World, members: readonly Member[]): readonly Member
     };
   });
 
-/** Who is mistaken about the others is set right by its probes: they go on well, so that the number of their results stands. */
+/** A voter's active peers. One that wrongly sees them as disconnected is corrected by its probes: they keep succeeding, so their result count is constant. */
 function peersOf(w: World, m: WorldMember): Pick<Reachable, 'activePeers' | 'probes'> {
   if (!isUp(m)) return { activePeers: [] };
   const others = w.members.filter((other) => other !== m && isListed(other) && isUp(other) && areLinked(w, m, other));
@@ -75,6 +75,6 @@ function peersOf(w: World, m: WorldMember): Pick<Reachable, 'activePeers' | 'pro
 
 type Reachable = Extract<Answer, { reachable: true }>;
 
-/** Two members that have just started, say, may see the leader and not yet each other. */
+/** Whether two members are connected. Two that have just started, say, may see the leader and not yet each other. */
 export const areLinked = (w: World, a: WorldMember, b: WorldMember): boolean =>
   (a.serves === 'yes' && b.serves === 'yes') || a.name === w.leader || b.name === w.leader;

@@ -1,4 +1,4 @@
-// What a step of the operator does to a world. One that Kubernetes or etcd would refuse changes nothing.
+// Applies a step of the operator to the simulation state. A step that Kubernetes or etcd would refuse changes nothing.
 import { hashesOf } from '../../src/controllers/cluster/desired/pod.ts';
 import { isVoided } from '../../src/controllers/cluster/desired/ticket.ts';
 import { hasBootCheck } from '../../src/etcd/arguments.ts';
@@ -64,11 +64,11 @@ const ofAll: { readonly [K in OfAll]: (step: Extract<StepOfAll, { kind: K }>, w:
   // The next write through a full member raises it again.
   Disarm: (_, w) =>
     !hasQuorum(w) || healthyVoters(w).some(({ fault }) => fault === 'full') ? w : { ...w, alarm: 'none' },
-  // No world has a test.
+  // Load and failover tests are not simulated.
   RecordCheck: (_, w) => w,
   DeleteCheckKeys: (_, w) => w,
   KillPod: (_, w) => w,
-  // No world has users.
+  // Authentication is not simulated.
   ChangeAuth: (_, w) => w,
   SetPassword: (_, w) => w,
   CreateLogin: (_, w) => w,
@@ -78,10 +78,10 @@ const ofAll: { readonly [K in OfAll]: (step: Extract<StepOfAll, { kind: K }>, w:
   NoteGrants: (_, w) => w,
   CreateSeed: (_, w) => w,
   OwnSeed: (_, w) => w,
-  // No world has a NetworkPolicy.
+  // NetworkPolicies are not simulated.
   ApplyNetworkPolicy: (_, w) => w,
   DeleteNetworkPolicy: (_, w) => w,
-  // No world is a copy.
+  // Standby clusters are not simulated.
   SetPhase: (_, w) => w,
   CreateFeeder: (_, w) => w,
   DeleteFeeder: (_, w) => w,
@@ -168,7 +168,7 @@ const changes: {
         }
       : {},
   DeletePod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
-  // The budgets of these worlds do not count Pods.
+  // The simulated budgets do not count Pods.
   CountDisruption: () => ({}),
   EvictPod: (_, m) => (m.pod === 'none' ? {} : { pod: 'deleting', serves: 'no' }),
   ChangeImage: ({ image }, m, w) =>
@@ -180,7 +180,7 @@ const changes: {
   ReleasePod: () => ({ pod: 'none' }),
   CreateRestorePod: (_, m) => (m.restorePod === 'none' ? { restorePod: 'working' } : {}),
   DeleteRestorePod: (_, m) => (m.restorePod === 'none' ? {} : { restorePod: 'deleting' }),
-  // The kubelets of these worlds resize no Pods.
+  // The simulated kubelets resize no Pods.
   NoteResize: () => ({}),
   ResizePod: () => ({}),
   FinishResize: () => ({}),
@@ -214,7 +214,7 @@ const changes: {
   AdoptPod: () => ({}),
 };
 
-/** And not of the last spec that ran. */
+/** Whether the Pod is built from the current spec, and not from the last spec that ran. */
 function isOfToday({ metadata, spec }: Pod): boolean {
   const version = versionIn(spec?.containers[0]?.image);
   const { annotations: notes } = metadata ?? {};
@@ -230,13 +230,13 @@ const listedAs = ({ tls }: WorldMember, peerURL: string): Changes => ({
   tls: { ...tls, isListedSecure: peerURL.startsWith('https:') },
 });
 
-/** As its tag has it. */
+/** The etcd version in an image's tag. */
 export const versionIn = (image = ''): string => image.replace(/^.*:v/, '');
 
-/** Of the latches nothing is left: they stood on it. */
+/** The changes when a member's PVC is gone. Its latches go too: they were stored on it. */
 export const noClaim: Changes = { claim: 'none', data: false, latch: noLatch, proof: undefined };
 
-/** From today's spec; where its old node is gone, on another one that does not have its volume. */
+/** The changes for a new Pod from the current spec. If its old node is gone, it lands on another one that lacks its volume. */
 const newPod = (w: World, m: WorldMember, role: WorldMember['role']): Changes => ({
   pod: 'pending',
   isCrowdedOut: false,
@@ -260,7 +260,7 @@ const added = (m: WorldMember): Changes => ({ listed: 'learner', added: m.added 
 
 const isOf = (step: { readonly memberID: string }, m: WorldMember): boolean => step.memberID === idOf(m);
 
-/** Of etcd: one learner, and so many voters connected. */
+/** etcd's own check: one learner at a time, and enough voters connected. */
 function mayAdd(w: World): boolean {
   if (!hasQuorum(w) || learnerOf(w) !== undefined || ['stray', 'learner'].includes(w.foreign)) return false;
   const count = voterCount(w);
@@ -268,7 +268,7 @@ function mayAdd(w: World): boolean {
   return upCount(w) >= (asksAll(w) ? count : quorum(count + 1));
 }
 
-/** By the rule of who is asked. */
+/** Whether the leader's etcd version requires all voters to be connected before it adds a member. */
 const asksAll = (w: World): boolean =>
   w.members.some(({ name, image }) => name === w.leader && connectionRule(image) === 'all');
 
@@ -277,7 +277,7 @@ function mayPromote(w: World, m: WorldMember): boolean {
   return isReady && hasQuorum(w) && startedVoters(w) + 1 >= quorum(voterCount(w) + 1);
 }
 
-/** Of etcd: the rest has to be started, and connected where it is not the one that is down. */
+/** etcd's own check: a quorum of the remaining voters must be started, and also connected unless the removed voter is the one that is down. */
 function mayRemove(w: World, m: WorldMember, via: string): boolean {
   const rest = voterCount(w) - 1;
   if (m.listed !== 'voter' || !hasQuorum(w) || rest === 0) return false;
@@ -298,7 +298,7 @@ function moveLeader(w: World, { member, via }: Extract<Step, { kind: 'MoveLeader
   return { ...w, memory, leader: w.sticky || !isUp(to) ? w.leader : member };
 }
 
-/** Of one member, or of the cluster. */
+/** Creates the Service of one member, or without `member` those of the cluster. */
 const withService = (w: World, member: string | undefined): World =>
   member === undefined ? { ...w, services: true } : named(change(w, member, { service: true }), member);
 
@@ -327,7 +327,7 @@ function latched({ latch, keep }: Extract<Step, { kind: 'Latch' }>, m: WorldMemb
   };
 }
 
-/** No name is offered twice. */
+/** Advances the name counter, so that no name is offered twice. */
 function named(w: World, name: string): World {
   let { named } = w;
   while ((named < mostNames && w.members.some((m) => m.name === nameOf(named))) || nameOf(named) === name) named += 1;

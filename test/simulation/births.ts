@@ -1,4 +1,4 @@
-// Clusters that are to be born.
+// Initial states of clusters that are being bootstrapped, empty or from a snapshot.
 import { emptyWorld, nameOf, newMember, noLatch, type World, type WorldMember } from './world.ts';
 
 export function* births(sizes: readonly number[]): Generator<World> {
@@ -23,7 +23,7 @@ export function* births(sizes: readonly number[]): Generator<World> {
 
 const placed = { ...noLatch, placed: true };
 
-/** From the first start on. */
+/** The fields of an initial member from the cluster's first start on. */
 const inNewCluster: Partial<WorldMember> = { listed: 'voter', added: 1, joined: true, voted: true, latch: placed };
 
 const stagesOfBirth: readonly Partial<WorldMember>[] = [
@@ -48,7 +48,7 @@ const troubleAtBirth: Readonly<Record<string, Partial<WorldMember>>> = {
   'hangs once it runs': { fault: 'hangs' },
 };
 
-/** Clusters that start with a snapshot, at each point on the way there. */
+/** Clusters that bootstrap from a snapshot, at each stage of the restore. */
 export function* restores(sizes: readonly number[]): Generator<World> {
   for (const size of sizes) {
     const empty: World = { ...emptyWorld, size, restores: true };

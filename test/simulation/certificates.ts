@@ -1,4 +1,4 @@
-// What the controller of certificates does by itself between two observations, and which members could never reach each other.
+// Simulates the certificate controller between two observations, and detects TLS states in which members could never reach each other.
 import { wantedTLS } from '../../src/controllers/cluster/desired/tls.ts';
 import type { EtcdClusterSpec } from '../../src/crd/schema/etcdcluster.ts';
 import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-arguments.ts';
@@ -13,7 +13,7 @@ const after: Readonly<Record<AuthorityStep, ClusterTLS['authorities']>> = {
   Forget: 'second',
 };
 
-/** One thing at a time: the kubelets write the new certificate, or the CAs change. */
+/** Advances one thing at a time: the kubelets write the new certificate, or the CA rotation takes a step. */
 export function certified(w: World): World {
   const { asks, authorities: which } = w.tls;
   if (which === 'none') return asks === 'Disabled' ? w : { ...w, tls: { asks, authorities: 'first' } };
@@ -33,7 +33,7 @@ export function certified(w: World): World {
 const issuerOf = ({ tls }: World): string => authorityOf(tls).issuer?.digest ?? '';
 const authorityOf = ({ authorities: which }: ClusterTLS): Authority => authorities[which];
 
-/** A kubelet that does not answer writes nothing. */
+/** Whether the kubelet is about to write a new certificate for the member. A kubelet that does not answer writes nothing. */
 const isLate = (w: World, m: WorldMember): boolean =>
   m.pod !== 'none' &&
   m.tls.used !== 'Off Off' &&
@@ -48,10 +48,10 @@ export function modesOf({ pod, claim, tls }: WorldMember): Modes {
 
 const isSecure = (m: WorldMember): boolean => modesOf(m) !== 'Off Off';
 
-/** The others look for the member where it listens. */
+/** Whether the member listens with the scheme of its peer URL in the membership list. */
 export const isAtItsURL = (m: WorldMember): boolean => (memberTLS(modesOf(m)).peer === 'On') === m.tls.isListedSecure;
 
-/** What would part members for ever, as sentences. */
+/** Describes each TLS mismatch that would partition members for ever. */
 export function partings(w: World): readonly string[] {
   if (w.tls.authorities === 'none') return [];
   const listed = w.members.filter((m) => isListed(m) && (m.claim !== 'none' || m.pod !== 'none'));

@@ -1,15 +1,16 @@
-// What may be the matter with a member, and how far a half-done change may be.
+// Named faults of a member, and the stages of half-done membership changes, from which initial states are built.
 import { isListed, nameOf, newMember, noLatch, type WorldMember } from './world.ts';
 
-/** `long`: and the operator has seen it so for long enough to act on it. */
+/** Changes to a member. `long`: the operator has seen the state for long enough to act on it. */
 type Changes = Partial<WorldMember> & { readonly long?: true };
+/** Puts a member into a fault or stage, as changes to its fields. */
 export type Condition = (all: readonly WorldMember[], m: WorldMember) => Changes;
 export type Conditions = Readonly<Record<string, Condition>>;
 
 const asIs: Condition = () => ({});
 const ended = { pod: 'none', gate: false, serves: 'no' } as const;
 
-/** The seven that every multiset of voters is made of. */
+/** The basic conditions from which every multiset of voters is built. */
 export const mainConditions: Conditions = {
   'is well': asIs,
   lags: () => ({ behind: true, fault: 'slow' }),
@@ -19,7 +20,7 @@ export const mainConditions: Conditions = {
   'lost claim and Pod': () => ({ ...ended, claim: 'none', data: false, latch: noLatch }),
 };
 
-/** What else may be the matter with a voter. */
+/** All faults of a voter: the basic ones and the rest. */
 export const voterConditions: Conditions = {
   ...Object.fromEntries(Object.entries(mainConditions).slice(1)),
   'its disk was wiped': () => ({ data: false, pod: 'crashed', serves: 'no' }),
@@ -80,7 +81,7 @@ const few = [
   'its node is deleted',
 ];
 
-/** What a cluster can lose its quorum by, and what becomes of its other voters. */
+/** Faults by which a cluster can lose quorum, and the states of its other voters. */
 export const quorumLosses: Conditions = {
   'is well': asIs,
   ...Object.fromEntries(Object.entries(voterConditions).filter(([name]) => few.includes(name))),
@@ -94,7 +95,7 @@ const started = { ...placed, started: true };
 const joined = { joined: true, data: true, hasRun: true, pod: 'running', serves: 'yes', latch: started } as const;
 const voided = { ...joined, ticket: 'void' } as const;
 
-/** How far the one learner may be, and what may be the matter with it. */
+/** The stages and faults of the one learner. */
 export const learnerConditions: Conditions = {
   added: asIs,
   'has caught up': () => ({ ...voided, behind: false }),
@@ -129,7 +130,7 @@ export const learnerConditions: Conditions = {
   'is to be taken out': () => ({ ...voided, behind: false, latch: { ...started, removed: 'Scaled' } }),
 };
 
-/** Made for growth; etcd has not heard of them. */
+/** Stages of members that were created for a scale-up and not yet added to etcd. */
 export const newMemberConditions: Conditions = {
   awaitsTicket: () => ({ pod: 'awaitsTicket' }),
   pending: () => ({ pod: 'pending' }),
@@ -146,7 +147,7 @@ export const newMemberConditions: Conditions = {
 const removed = { ...started, removed: 'Replaced' } as const;
 const out = { added: 1, voted: true, hasRun: true, data: true, ticket: 'void', role: 'voter' } as const;
 
-/** Etcd lists them no more. */
+/** States of members that etcd no longer lists. */
 export const leftoverConditions: Conditions = {
   'runs still': () => ({ ...out, pod: 'running', serves: 'yes', gate: true, latch: removed }),
   'has ended': () => ({ ...out, pod: 'crashed', latch: { ...removed, removed: 'Scaled' } }),

@@ -1,5 +1,5 @@
-// All small worlds to begin with: a cluster that is to be born (births.ts), or one that stands, with a few things that are not as they
-// should be. Members are a multiset: which of them has what name matters to no rule, but for who comes first where nothing else tells.
+// Enumerates all small initial states: a cluster to be bootstrapped (bootstrap-states.ts), or a running one with a few faults. Members are a multiset: names
+// matter to no rule, except as a tie-breaker.
 import { quorum } from '../../src/etcd/quorum.ts';
 import {
   leftoverConditions,
@@ -18,13 +18,13 @@ import { emptyWorld, hasQuorum, idOf, isUp, nameOf, noMemory, type World, type W
 
 export { births, restores } from './births.ts';
 
-/** A member, and whether what is the matter with it has been seen for long. */
+/** A member, and whether the operator has seen its fault for long. */
 interface Placed {
   readonly m: WorldMember;
   readonly long: boolean;
 }
 
-/** Worlds of so many voters with at most so many things the matter. */
+/** Running clusters of `count` voters with at most `most` faults. */
 export function* standing(count: number, sizes: readonly number[], most: number): Generator<World> {
   for (const size of sizes) {
     for (let sick = 0; sick <= Math.min(count, most); sick += 1) {
@@ -54,9 +54,10 @@ export function* mixed(count: number, sizes: readonly number[], odd: Partial<Wor
   }
 }
 
+/** The members besides the voters, each as a condition and a factory. */
 export type Rest = readonly (readonly [Condition, (index: number) => WorldMember])[];
 
-/** What all run and were made to run, before anything is the matter with anybody. Of voters that are alike it is the very same. */
+/** What the members run and are latched to run, before any fault is applied. Voters that are alike get the identical object. */
 export interface Running {
   readonly voter: (index: number) => Partial<WorldMember>;
   readonly others: Partial<WorldMember>;
@@ -73,7 +74,7 @@ function allRunning(version: string): Running {
   return { voter: () => all, others: all };
 }
 
-/** One for each kind of voter that may lead. */
+/** Builds the given cluster once for each kind of voter that may lead. */
 export function* worldsOf(
   size: number,
   count: number,
@@ -113,7 +114,7 @@ function withCondition(all: readonly WorldMember[], m: WorldMember, condition: C
   return { m: { ...m, ...changes }, long };
 }
 
-/** All ways to take so many of them, in their order. */
+/** All multisets of `count` elements, each in the order of `all`. */
 function* multisets<T>(all: readonly T[], count: number, from = 0): Generator<readonly T[]> {
   if (count === 0) yield [];
   for (const [index, each] of all.entries()) {
@@ -122,7 +123,7 @@ function* multisets<T>(all: readonly T[], count: number, from = 0): Generator<re
   }
 }
 
-/** A learner or none, new members, and what is left of one that was removed. */
+/** Combinations of at most one learner, new members, and leftovers of removed members. */
 function* others(most: number): Generator<readonly [Rest, used: number]> {
   yield [[], 0];
   const one = [
@@ -136,7 +137,7 @@ function* others(most: number): Generator<readonly [Rest, used: number]> {
   }
 }
 
-/** No Pod is left, or the last ones still end. One member was not well before. */
+/** Clusters whose Pods are all gone or terminating. One member had a fault before. */
 export function* cold(count: number, size = count): Generator<World> {
   for (const condition of Object.values({ ...voterConditions, 'is well': () => ({}) })) {
     for (const w of worldsOf(size, count, [condition], [], {})) {
@@ -151,7 +152,7 @@ export function* cold(count: number, size = count): Generator<World> {
 const ending = { pod: 'deleting', serves: 'no' } as const;
 const gone = { ...ending, pod: 'none', gate: false } as const;
 
-/** The databases of so many voters are full. One of the others is not well, or a member joins. */
+/** Clusters in which some voters' databases are full. One of the others has a fault, or a member joins. */
 export function* full(count: number): Generator<World> {
   const isFull: Condition = () => ({ fault: 'full' });
   const odd = { alarm: 'NOSPACE' } as const;
@@ -165,7 +166,7 @@ export function* full(count: number): Generator<World> {
   }
 }
 
-/** All made from an earlier spec, and at most one is not well. */
+/** Clusters whose members all have an earlier spec, with at most one fault. */
 export function* outdated(count: number, size: number, odd: Partial<World> = {}): Generator<World> {
   for (const by of ['pod', 'image'] as const) {
     yield* changing(count, size, odd, { by });
@@ -178,7 +179,7 @@ interface Changing {
   readonly condition?: Condition;
 }
 
-/** The same where all are well. */
+/** Clusters whose members all have an earlier spec, by default without a fault. */
 export function* changing(
   count: number,
   size: number,
@@ -204,7 +205,7 @@ const letters = ['a', 'b', 'c', 'd', 'e'];
 /** The same condition for all with the same data. */
 const having = new Map(letters.map((content): [string, Condition] => [content, () => ({ content })]));
 
-/** `a, a, b`: the last one has other data than the first two. */
+/** All set partitions of `count` voters by their data. `a, a, b`: the last one has other data than the first two. */
 function* partitions(count: number, before: readonly string[] = []): Generator<readonly string[]> {
   if (before.length === count) yield before;
   else for (const letter of letters.slice(0, new Set(before).size + 1)) yield* partitions(count, [...before, letter]);
@@ -217,10 +218,10 @@ export function* quorumless(count: number, names = Object.keys(quorumLosses)): G
     for (const w of worldsOf(count, count, chosen, [], {})) if (!hasQuorum(w)) yield w;
 }
 
-/** Of an etcd that takes no learner while a voter is down. */
+/** An etcd version that accepts no learner while a voter is down. */
 export const old: Partial<World> = { asks: '3.4.31', clusterVersion: '3.4' };
 
-/** What may be the matter with the cluster as a whole. */
+/** Faults and unusual settings of the cluster as a whole. */
 function* oddities(count: number, most: number): Generator<Partial<World>> {
   yield {};
   if (most < 1) return;

@@ -1,5 +1,5 @@
-// Walks from a world to its end: look, plan, act, let the cluster move, look again; when nothing moves any more, time passes. Also from
-// every point where the operator may be killed between two steps of one plan, or forgets what it has seen.
+// The state explorer. Runs a state to its end: observe, plan, act, let the cluster advance, repeat; when nothing changes any more, time passes. Also restarts
+// from every point where the operator may be killed between two steps of one plan, or loses its memory.
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Plan } from '../../src/controllers/cluster/plan.ts';
 import { orderedDowngrade } from '../../src/controllers/cluster/rules/members/downgrade.ts';
@@ -21,6 +21,7 @@ import { keyOf } from './key.ts';
 import { afterLongTime } from './quorum-lost.ts';
 import { isSeen, isUp, mostNames, noMemory, type OperatorMemory, type World, type WorldMember } from './world.ts';
 
+/** A violated invariant, with the state and plan in which it was found. */
 export interface Finding {
   readonly what: string;
   readonly world: World;
@@ -31,18 +32,19 @@ export interface Finding {
 
 type Planner = (o: Observed) => Plan;
 
-/** More worlds to begin with, from a world on the way. */
+/** Derives further initial states from a state on the way, such as by a failure or a spec change. */
 export type Turns = (world: World) => Iterable<World>;
 
+/** Runs the planner on simulated clusters, visits each state once, and collects invariant violations. */
 export class Explorer {
   readonly #planner: Planner;
   readonly #mostFindings: number;
   readonly #turns: Turns;
   readonly #done = new Set<string>();
   #path: string[] = [];
-  /** One of each. */
+  /** One for each violation and plan reason. */
   readonly findings: Finding[] = [];
-  /** By the kind of the plan, and its reason, that worlds ended with. */
+  /** Counts the end states by the kind and reason of their plan. */
   readonly ends = new Map<string, number>();
   worlds = 0;
   steps = 0;
@@ -53,7 +55,7 @@ export class Explorer {
     this.#turns = turns;
   }
 
-  /** Distinct states that were looked at. */
+  /** The number of distinct states visited. */
   get looks(): number {
     return this.#done.size;
   }
@@ -62,7 +64,7 @@ export class Explorer {
     return this.findings.length >= this.#mostFindings;
   }
 
-  /** The turns are taken from what is met on the way, not from what follows on a turn. */
+  /** Explores from one initial state. Disturbances apply to the states on its way, not to those that follow a disturbance. */
   explore(world: World): void {
     this.worlds += 1;
     const met: World[] = [];
@@ -76,7 +78,7 @@ export class Explorer {
     }
   }
 
-  /** `killed` collects where the operator may be killed on the way, `met` what it looked at. */
+  /** Reconciles until an end or a visited state. `killed` collects the states where the operator may be killed, `met` those visited. */
   #walk(start: World, killed: World[] = [], met: World[] = []): void {
     const path = new Set<string>();
     this.#path = [];
@@ -96,7 +98,7 @@ export class Explorer {
     }
   }
 
-  /** Undefined: it has come to its end. */
+  /** Runs one reconcile and returns the next state, or undefined at an end state. */
   #look(world: World, killed: World[]): World | undefined {
     const observed = observedOf(world);
     const plan = this.#planner(observed);
@@ -138,10 +140,10 @@ export class Explorer {
   }
 }
 
-/** Looks. */
+/** A longer walk counts as one that never ends. */
 const longestWalk = 300;
 
-/** What the status keeps of an observation. */
+/** Stores what the cluster's status keeps of an observation. */
 function reported(w: World, o: Observed, plan: Plan, step?: World['step'], first?: Step): World {
   const clusterID = latchedClusterID(o) !== undefined;
   const kept = effectiveSize(o);
@@ -159,7 +161,7 @@ function reported(w: World, o: Observed, plan: Plan, step?: World['step'], first
   };
 }
 
-/** What the operator remembers of an observation. */
+/** Stores what the operator remembers of an observation. */
 function remembering(acted: World, before: World, o: Observed): World {
   const since: Record<string, 'short' | 'long'> = {};
   for (const word of runningTimers(o)) since[word] = before.memory.since[word] ?? 'short';
@@ -167,7 +169,7 @@ function remembering(acted: World, before: World, o: Observed): World {
   return { ...acted, members: looking(acted.members, before.leader !== undefined), memory };
 }
 
-/** With what it has seen of learners. */
+/** Records for each learner whether the operator saw it lagging or caught up. */
 function looking(before: readonly WorldMember[], isLed: boolean): readonly WorldMember[] {
   let members = before;
   for (const [index, m] of members.entries()) {
@@ -179,7 +181,7 @@ function looking(before: readonly WorldMember[], isLed: boolean): readonly World
 
 const farOrNear = (behind: boolean) => (behind ? ('behind' as const) : ('caught up' as const));
 
-/** Nothing moves: what has been so for a short while becomes so for long. Undefined: that changes nothing. */
+/** Lets time pass when nothing else changes: short timers become long. Undefined: that changes nothing. */
 function later(before: World): World | undefined {
   const w = afterLongTime(before);
   const words = Object.entries(w.memory.since);
@@ -188,13 +190,13 @@ function later(before: World): World | undefined {
   return { ...w, memory: { ...w.memory, since } };
 }
 
-/** An operator that begins anew has seen nothing. */
+/** Clears the operator's memory, as a restart does. */
 export function forgotten(w: World): World {
   const members = w.members.map((m) => (m.seen === 'nothing' ? m : { ...m, seen: 'nothing' as const }));
   return { ...w, members, memory: noMemory };
 }
 
-/** What the world says has been so for long is as the operator would have remembered it. */
+/** Converts what an initial state marks as long-lasting into the timers that the operator would remember. */
 function withHistory(w: World): World {
   const wanted = Object.keys(w.memory.since);
   if (wanted.length === 0) return w;

@@ -1,4 +1,4 @@
-// What is found in worlds, as sentences.
+// Explores initial states for a test, and returns the invariant violations as text.
 import { afterAll } from '@jest/globals';
 import { rules } from '../../src/controllers/cluster/plan.ts';
 import { Explorer, type Turns } from './explore.ts';
@@ -23,7 +23,7 @@ export function findings(worlds: Iterable<World>, turns?: Turns): string[] {
   return explorer.findings.map(inWords);
 }
 
-/** For a file of worlds: tells at its end how much was looked at. */
+/** Prints at the end of a test file how many states and steps were explored. */
 export function tellTotal(): void {
   afterAll(() => {
     const { worlds, looks, steps } = total;

@@ -1,4 +1,4 @@
-// Clusters in the middle of a change of version: every mid-point of a hop up, of one down, and of one that was taken back.
+// Initial states in the middle of a version change: every intermediate point of a minor upgrade, a downgrade, and one that was reverted.
 import {
   learner,
   learnerConditions,
@@ -12,12 +12,13 @@ import { running, worldsOf, type Rest, type Running } from './enumerate.ts';
 import { numberOf } from './versions.ts';
 import type { World, WorldMember } from './world.ts';
 
+/** A change by one minor version. */
 export interface Hop {
   readonly from: string;
   readonly to: string;
 }
 
-/** That there are, and that are wanted. */
+/** How many voters there are, and how many are wanted. */
 interface Voters {
   readonly count: number;
   readonly size: number;
@@ -29,17 +30,17 @@ export const hops: readonly Hop[] = [
   { from: '3.6.16', to: '3.7.3' },
 ];
 
-/** All that the spec may ask for: one minor or two up, down, back, another patch, and what all run. */
+/** The versions that the spec may ask for: one or two minors up, down, back, another patch, and the running one. */
 export const targets = ['3.4.31', '3.5.35', '3.6.15', '3.6.16', '3.7.3'] as const;
 
-/** How far it has come: what is so of all, and of each voter. */
+/** One stage of a version change: the state of the cluster, and of each voter. */
 interface Stage extends Running {
   readonly odd: Partial<World>;
 }
 
 export const minorOf = (version: string): string => version.replace(/\.\d+$/, '');
 
-/** So many have been brought from the one to the other; of the next it is noted already, where `isNoted`. */
+/** Each number of voters already moved to the new version, with and without that version latched for the next voter. */
 function* mixtures({ from, to }: Hop, { count, size }: Voters, also: Partial<WorldMember>): Generator<Running> {
   const [before, after] = [
     { ...running(from), ...also },
@@ -56,7 +57,7 @@ function* mixtures({ from, to }: Hop, { count, size }: Voters, also: Partial<Wor
   }
 }
 
-/** The cluster version is still the older one, but at the end. */
+/** The stages of an upgrade. The cluster version stays the older one until the last. */
 function* up(hop: Hop, voters: Voters): Generator<Stage> {
   const [from, to] = [minorOf(hop.from), minorOf(hop.to)];
   const odd = { clusterVersion: from };
@@ -68,7 +69,7 @@ function* up(hop: Hop, voters: Voters): Generator<Stage> {
   yield { voter: () => all, others: all, odd: { clusterVersion: to } };
 }
 
-/** No raft snapshot was written since 3.5 was gone from; or one was, and it is not noted, or of the first alone. */
+/** Stages before 3.7: no raft snapshot was written since leaving 3.5; or one was, and it is latched for no voter or for the first only. */
 function unproven(version: string): readonly Running[] {
   const [none, unnoted] = [{ hasOldEntries: true }, {}].map((proof) => ({ ...running(version), ...proof }));
   const noted = { ...unnoted, proof: minorOf(version) };
@@ -78,7 +79,7 @@ function unproven(version: string): readonly Running[] {
   ]);
 }
 
-/** From the newer to the older, as etcd was asked to. Who has gone down to 3.5 writes again what 3.7 can't read; before, that is noted. */
+/** The stages of a downgrade that is enabled in etcd. A member back on 3.5 again writes what 3.7 can't read; that is latched beforehand. */
 function* down(hop: Hop, voters: Voters): Generator<Stage> {
   const [from, to] = [minorOf(hop.from), minorOf(hop.to)];
   const forgotten = { stored: to, proof: 'none', hasOldEntries: numberOf(to) < 6 };
@@ -94,7 +95,7 @@ function* down(hop: Hop, voters: Voters): Generator<Stage> {
   for (const is of mixtures(hop, voters, forgotten)) yield { ...is, odd: { ordered: to, clusterVersion: to } };
 }
 
-/** 3.4 is not gone back to. */
+/** All upgrade and downgrade stages. There is no downgrade to 3.4. */
 function stages(voters: Voters): readonly Stage[] {
   return hops.flatMap((hop) => {
     const back = { from: hop.to, to: hop.from };
@@ -102,7 +103,7 @@ function stages(voters: Voters): readonly Stage[] {
   });
 }
 
-/** With nothing the matter. */
+/** Every stage of a version change, without a fault. */
 export function* midPoints(count: number, sizes: readonly number[]): Generator<World> {
   for (const size of sizes) {
     for (const { odd, ...is } of stages({ count, size }))
@@ -110,7 +111,7 @@ export function* midPoints(count: number, sizes: readonly number[]): Generator<W
   }
 }
 
-/** With one thing the matter: with the first or the last voter, or with who comes or has gone. */
+/** Every stage with one fault: in the first or last voter, or in a member that joins or has left. */
 export function* troubled(count: number, sizes: readonly number[]): Generator<World> {
   for (const size of sizes) {
     for (const { odd, ...is } of stages({ count, size })) {
@@ -124,7 +125,7 @@ export function* troubled(count: number, sizes: readonly number[]): Generator<Wo
 
 const isWell: Condition = () => ({});
 
-/** Each condition, of one member. */
+/** Each condition, applied to one member. */
 export function* troubles(count: number, isDowngrading = false): Generator<readonly [readonly Condition[], Rest]> {
   for (const condition of Object.values(voterConditions)) {
     yield [[condition], []];

@@ -1,4 +1,4 @@
-// What no step may do while the data of voters differs. Judged by the data that they truly have, where the operator could know it.
+// Invariants on steps while the voters' data differs. Checked against their true data, where the operator could know it.
 import type { Dangers } from './judge-versions.ts';
 import { isSeen, isUp, voters, type World, type WorldMember } from './world.ts';
 
@@ -66,5 +66,5 @@ export const endsOfData: Readonly<Record<string, (w: World) => boolean>> = {
   'settled with different data': (w) => new Set(voters(w).map(contentOf)).size > 1,
 };
 
-/** Only a person deletes this claim. */
+/** Whether only a person may delete this member's PVC. */
 export const isSetAside = ({ byHand, latch }: WorldMember): boolean => byHand || latch.removed === 'Corrupt';

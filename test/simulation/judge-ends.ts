@@ -1,4 +1,4 @@
-// How no world may end: whole is whole, and what waits has words and leaves nothing undone that could be done.
+// Invariants on end states: a settled cluster is fully healthy, and a waiting one has a message and leaves nothing undone that could be done.
 import { isOfKind } from '../../src/controllers/cluster/assess/timers.ts';
 import { rules, type Plan } from '../../src/controllers/cluster/plan.ts';
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
@@ -23,6 +23,7 @@ import {
   type WorldMember,
 } from './world.ts';
 
+/** Maps the description of a violation to the predicate that detects it. */
 type Faults = Readonly<Record<string, (w: World) => boolean>>;
 
 export function faultsOfEnd(w: World, o: Observed, plan: Plan): string[] {
@@ -36,7 +37,7 @@ export function faultsOfEnd(w: World, o: Observed, plan: Plan): string[] {
   return [...words, ...found, ...starved(o, plan)];
 }
 
-/** A person has to act before anything else may. */
+/** Whether a person has to act before any rule may. */
 const isHeldWhole = (plan: Plan): boolean =>
   plan.kind !== 'settled' && plan.kind !== 'act' && plan.lacks === 'everything';
 
@@ -46,7 +47,7 @@ function faultsBy(w: World, plan: Plan): Faults {
   return isHindered(w) ? undone : { ...undone, ...notDone };
 }
 
-/** What a person has to look at first: no membership is changed meanwhile. */
+/** Whether there is a problem that a person has to examine first: the membership is not changed meanwhile. */
 const isHindered = (w: World): boolean =>
   isUndecided(w) ||
   !['none', 'stray'].includes(w.foreign) ||
@@ -56,7 +57,7 @@ const isHindered = (w: World): boolean =>
   !healthyVoters(w).some((m) => m.name === w.leader && isSeen(m)) ||
   healthyVoters(w).some(({ fault }) => fault === 'diverged');
 
-/** Some transfers never succeed. */
+/** Leadership that should have moved. Allows for transfers that never succeed. */
 const ledWrongly: Faults = {
   'leadership stays on a cordoned node': (w) => leaderIs(w, ({ node }) => node === 'cordoned') && hasHeir(w),
   'leadership stays with one that takes others for disconnected': (w) =>
@@ -72,7 +73,7 @@ const hasHeir = (w: World): boolean =>
 const isFitToLead = (m: WorldMember): boolean =>
   !m.behind && m.gate && m.node === 'well' && !isGoing(m) && m.latch.removed === undefined && m.fault === 'none';
 
-/** Whom one that is not well is connected with is another matter. */
+/** Whether the member has no fault that leaves its peer connections in doubt. */
 const isWell = ({ fault, serves }: WorldMember): boolean =>
   ['none', 'mistaken', 'full'].includes(fault) && serves !== 'loosely';
 const wasSeenApart = ({ memory }: World): boolean =>
@@ -99,7 +100,7 @@ const unsettled: Faults = {
   'settled without its Services': (w) => !w.services || !voters(w).every(({ service }) => service),
 };
 
-/** Of a member that etcd does not list: nothing but a claim that is to be kept. */
+/** Whether anything but a PVC that is to be kept remains of a member that etcd does not list. */
 function isLeftOver(w: World, m: WorldMember): boolean {
   // Its Pod is deleted, and will never be gone.
   if (m.pod === 'deleting' && m.node === 'lost') return false;
@@ -114,6 +115,7 @@ const notHibernated: Faults = {
     w.members.some((m) => m.pod !== 'none' && m.pod !== 'deleting' && m.claim !== 'deleting'),
 };
 
+/** Work that no waiting cluster may leave undone. */
 const undone: Faults = {
   'a new member keeps a known one from its place': (w) =>
     w.isNarrow &&
@@ -144,6 +146,7 @@ const undone: Faults = {
     !w.members.some(({ fault }) => fault === 'loose' || fault === 'differs'),
 };
 
+/** Work that a waiting cluster may not leave undone unless its membership is blocked. */
 const notDone: Faults = {
   ...ledWrongly,
   'a full database stays full': (w) =>
@@ -183,18 +186,18 @@ const notDone: Faults = {
     isWhole(w) && voterCount(w) === w.size && w.members.some((m) => m.added > 0 && !isListed(m) && isLeftOver(w, m)),
 };
 
-/** Whoever got the spec first was replaced before it ran. */
+/** Whether the canary was replaced before it ran the new spec. */
 const wasTriedInVain = ({ trial, members }: World): boolean =>
   trial !== undefined && !members.some((m) => isListed(m) && m.name === trial.member);
 
-/** Nobody comes, goes, or is kept from clients. */
+/** Whether no member joins, leaves, or is kept from clients. */
 const isRestful = (w: World): boolean =>
   w.alarm === 'none' &&
   w.members.every((m) => m.listed === 'voter' && m.gate && !m.behind && !isGoing(m) && m.fault === 'none');
 const isLatched = (m: WorldMember): boolean => m.latch.started && m.ticket === 'void';
 const isWhole = (w: World): boolean =>
   voters(w).length > 0 && healthyVoters(w).length === voters(w).length && voters(w).every(isSeen);
-/** Its new Pod would find no node. */
+/** Whether the member needs a new Pod, which would find no node. */
 const isHeldByNode = (w: World, m: WorldMember): boolean =>
   m.node === 'cordoned' && isOutdated(w, m) && m.outdated !== 'image';
 const mayGrow = (w: World): boolean => isWhole(w) && learnerOf(w) === undefined && w.foreign === 'none';
@@ -204,7 +207,7 @@ const isNew = (m: WorldMember): boolean =>
   m.listed === 'no' && !m.hasRun && m.added === 0 && m.claim !== 'deleting' && m.node !== 'lost';
 const staying = (w: World): number => w.members.filter((m) => isListed(m) && !isGoing(m) && !isReplaced(w, m)).length;
 
-/** A single voter is moved away from such a node, and to another spec. */
+/** Whether the only voter is to be replaced: to leave a cordoned node, or to get another spec. */
 const isReplaced = (w: World, m: WorldMember): boolean =>
   (m.node === 'cordoned' ||
     (isOutdated(w, m) && !isOnWayDown(w, m) && (!m.behind || w.isNarrow) && w.onlyMember === 'Replace')) &&
@@ -214,7 +217,7 @@ const isGone = (m: WorldMember | undefined): boolean => m !== undefined && !m.jo
 const canVote = (m: WorldMember | undefined): boolean =>
   m !== undefined && isUp(m) && isSeen(m) && m.joined && !m.behind && m.claim === 'bound';
 
-/** It runs no more and never will, and not for what the spec asks. */
+/** Whether a member is down and will never run again, for a cause other than the spec. */
 const isDownForGood = (w: World): ((m: WorldMember) => boolean) => {
   const isTried = (m: WorldMember) =>
     healthyVoters(w).some((other) => other.outdated === m.outdated && other.image === m.image);
@@ -222,13 +225,13 @@ const isDownForGood = (w: World): ((m: WorldMember) => boolean) => {
     !isUp(m) && (['hangs', 'pending'].includes(m.fault) || m.node === 'lost' || (m.fault === 'crashes' && isTried(m)));
 };
 
-/** These mend, and nothing that merely waits may hold them back. */
+/** Rules that repair. No rule that merely waits may hold them back. */
 const menders: readonly string[] = ['pods', 'latches', 'unstarted-learner', 'budget', 'departures'];
 
-/** By the list; without one they could only guess. */
+/** The repair rules when the membership list is known; without it the additional ones could only guess. */
 const mendersByList: readonly string[] = [...menders, 'roles'];
 
-/** But for what tells that the list, or the data, is not to be trusted. */
+/** The exceptions: reasons which say that the membership list, or the data, is not to be trusted. */
 const mayHold = new Set([
   'MembershipDiverged',
   'ForeignCluster',

@@ -1,9 +1,9 @@
-// What no step may write into the ticket of a member.
+// Invariants on what a step may write into a member's ticket.
 import { quorum } from '../../src/etcd/quorum.ts';
 import type { Case, Dangers } from './judge-versions.ts';
 import { voters, type World, type WorldMember } from './world.ts';
 
-/** And nothing else: it has not run yet. */
+/** Whether the member has restored data and has not run yet. */
 export const hasSnapshot = (m: WorldMember): boolean => m.data && !m.hasRun && m.latch.restored !== undefined;
 
 const ticketIn = ({ after, m }: Case) => after.members.find((each) => each.name === m.name)?.ticket ?? 'none';

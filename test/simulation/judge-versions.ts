@@ -1,4 +1,4 @@
-// What no step may do to the versions of a cluster, and how no change of them may end. Judged by the world as it is.
+// Invariants on the steps and end states of a version change. Checked against the true simulation state.
 import { minorOf } from '../../src/etcd/versions.ts';
 import { pathTo } from '../../src/etcd/upgrade-path.ts';
 import type { Step } from '../../src/controllers/cluster/steps/step.ts';
@@ -6,24 +6,24 @@ import { restartsLeft } from './certificates.ts';
 import { isTold, mayEnable, numberOf, whyNotJoining, whyUnreadable } from './versions.ts';
 import { isUp, learnerOf, voters, type World, type WorldMember } from './world.ts';
 
-/** Made from another spec, or of another version than it asks for, where that can be reached. */
+/** Whether the member has another spec or version than is asked for, provided that version can be reached. */
 export const isOutdated = (w: World, m: WorldMember): boolean =>
   (m.outdated !== 'no' || isAnother(w, m) || restartsLeft(w, m) > 0) && isReachable(w);
 
-/** Nobody can take its place then. */
+/** Whether the spec asks for an older minor than the member runs. No new member can replace it then. */
 export const isOnWayDown = ({ asks }: World, { image }: WorldMember): boolean => numberOf(asks) < numberOf(image);
 
 const isAnother = ({ asks }: World, { noted, pod, image }: WorldMember): boolean =>
   noted !== asks || (pod !== 'none' && image !== asks);
 
-/** From what all were made to run. */
+/** Whether a path leads from the voters' latched versions to the spec's. */
 export const isReachable = (w: World): boolean =>
   pathTo(
     voters(w).map(({ noted }) => noted),
     w.asks,
   ) !== undefined;
 
-/** Somebody else's, that is not on the way to what the spec asks for, and not done. */
+/** Whether somebody else enabled a downgrade that is unfinished and does not lead towards the spec's version. */
 export function isForeign(w: World): boolean {
   const to = w.downgrade;
   if (to === undefined || w.ordered === to || (isReachable(w) && numberOf(w.asks) <= numberOf(to))) return false;
@@ -38,21 +38,22 @@ export interface Case {
   readonly step: Step;
 }
 
+/** Maps the description of a violation to the predicate that detects it in a step. */
 export type Dangers = Readonly<Record<string, (c: Case) => boolean>>;
 
-/** X.Y.Z that it is started with. */
+/** The X.Y.Z that the member starts with after the step. */
 export const versionAfter = ({ m, after, step }: Case): string =>
   (['DeletePod', 'EvictPod'].includes(step.kind)
     ? undefined
     : after.members.find(({ name }) => name === m.name)?.image) ?? m.noted;
 
-/** Members with different versions do not wait for a snapshot. */
+/** Whether the snapshot before a version change is still due. Members with different versions do not wait for one. */
 const isUnsaved = ({ before }: Case): boolean =>
   ['none', 'taking'].includes(before.backup) &&
   before.downgrade === undefined &&
   new Set(voters(before).flatMap(({ image, noted }) => [image, noted])).size === 1;
 
-/** A new member can get the version of the voters again. */
+/** Whether the member's latched version differs from a voter's. A new member can get the voters' version again. */
 const isNew = ({ before }: Case, { noted }: WorldMember): boolean => voters(before).some((m) => m.noted !== noted);
 
 export const noting: Dangers = {

@@ -1,4 +1,4 @@
-// What no step may do in any world. Judged by the world as it is, not by what the operator saw. How no world may end: judge-ends.ts.
+// Invariants on every step of the operator. Checked against the true simulation state, not what the operator saw. For end states see invariants-end.ts.
 import { quorum } from '../../src/etcd/quorum.ts';
 import type { Timer } from '../../src/controllers/cluster/observed/observed.ts';
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
@@ -41,16 +41,16 @@ import {
   type WorldMember,
 } from './world.ts';
 
-/** Voters that the operator works towards; with a size that is not valid those that there are. */
+/** The number of voters that the operator works towards; with an invalid size, the current number. */
 export const wanted = (w: World): number => w.followed ?? (w.size > 0 && w.size % 2 === 0 ? voterCount(w) : w.size);
 
 const isSecond = ({ before }: Case): boolean => voterCount(before) === 1;
 
-/** Also by its kubelet, and neither for what the spec asks nor because it found other data. */
+/** Whether a member that is down is so for its kubelet too, and not because it found other data. */
 const isDownForAll = (m: WorldMember): boolean => m.fault !== 'alone' && m.fault !== 'differs';
 const isKnownDown = (w: World, m: WorldMember): boolean => w.memory.since[`down ${idOf(m)}` satisfies Timer] === 'long';
 
-/** Voters that have to go, or may have to: their successors come on top of what is wanted. */
+/** Counts the voters that have to leave, or may have to: their replacements come on top of the wanted size. */
 const goers = (w: World): number =>
   voters(w).filter(
     (m) =>
@@ -60,10 +60,10 @@ const goers = (w: World): number =>
       ((m.node === 'cordoned' || isOutdated(w, m)) && voters(w).length <= 2),
   ).length;
 
-/** Its data goes when its Pod ends. */
+/** Whether the member's data is lost when its Pod ends. */
 export const isGoing = ({ claim }: WorldMember): boolean => ['deleting', 'lost', 'emptied', 'other'].includes(claim);
 
-/** One is ready on top of those that fill places which nobody has. */
+/** Whether a replacement is ready, beyond the new members that fill vacant places. */
 export const hasSuccessor = (w: World): boolean =>
   w.members.filter(isSuccessor).length > Math.max(0, wanted(w) - voters(w).length);
 
@@ -71,7 +71,7 @@ export const hasSuccessor = (w: World): boolean =>
 const isSuccessor = (m: WorldMember): boolean => isHeldNewMember(m) || (m.listed === 'learner' && m.joined && isUp(m));
 const isHeldNewMember = (m: WorldMember): boolean => m.listed === 'no' && m.pod === 'awaitsTicket' && isAsNew(m);
 
-/** Also one that somebody took out of the list before anything was noted of it: it was never told to start. */
+/** Whether the member was never told to start. Includes one that somebody removed from the list before anything was latched. */
 const isAsNew = ({ hasRun, latch, ticket }: WorldMember): boolean =>
   !hasRun && latch.id === 0 && latch.removed === undefined && ticket === 'none';
 
@@ -89,7 +89,7 @@ const membership: Dangers = {
 
 const isSilent = (m: WorldMember): boolean => m.fault === 'defragments' && isUp(m);
 
-/** Of a member that runs. It answers no client meanwhile. */
+/** Invariants on defragmenting a running member, which answers no client meanwhile. */
 const defragmenting: Dangers = {
   'defragments the leader': ({ m, before }) => voterCount(before) > 1 && before.leader === m.name,
   'defragments two members at once': ({ before }) => before.members.some(isSilent),
@@ -160,11 +160,11 @@ const removal: Dangers = {
   'removes a voter before it is noted why': ({ m }) => m.claim !== 'none' && m.latch.removed === undefined,
 };
 
-/** With how many of those that stay it is connected. */
+/** Counts the remaining voters that the member is connected to. */
 const linksOf = (before: World, m: WorldMember, after: World): number =>
   voters(after).filter((other) => other.name !== m.name && isUp(other) && areLinked(before, m, other)).length;
 
-/** Three tries are enough. */
+/** Whether the leader could still transfer leadership. Three tries are enough. */
 const canHandOver = ({ before, m }: Case): boolean =>
   voters(before).some((other) => other !== m && isUp(other) && isSeen(other) && !other.behind && !isGoing(other)) &&
   !(before.memory.moved?.from === idOf(m) && before.memory.moved.times >= 3);
@@ -185,12 +185,12 @@ const budgeting: Dangers = {
   'lowers the budget below the quorum of the voters that are': ({ after }) => (after.budget ?? 0) < least(after),
 };
 
-/** What the budget has to be, for these voters. */
+/** The `minAvailable` that the PodDisruptionBudget must have for these voters. */
 export const least = (w: World): number => (voterCount(w) > 1 ? quorum(voterCount(w)) : 0);
 
 const hasEnded = (m: WorldMember): boolean => m.pod === 'finished';
 
-/** What its restart for a change of the spec could cost. */
+/** Invariants on restarting a voter for a spec change. */
 const restarting: Dangers = {
   'restarts a voter while another is not well': ({ m, before }) =>
     voters(before).some((other) => other !== m && !(isUp(other) && isSeen(other) && other.gate && !other.behind)),
@@ -214,14 +214,14 @@ const restarting: Dangers = {
 const isBehind = (w: World, m: WorldMember, version: string): boolean =>
   m.outdated !== 'no' || m.image !== version || restartsLeft(w, m) > 0;
 
-/** Another step of TLS can wait for the leader. */
+/** Whether `other` should restart before the step's member. A later TLS stage can wait for the leader. */
 function isFartherBehind(c: Case, other: WorldMember): boolean {
   const steps = restartsLeft(c.before, other);
   const hasOtherSpec = other.outdated !== 'no' || other.image !== versionAfter(c);
   return hasOtherSpec || (steps > 0 && steps >= restartsLeft(c.before, c.m));
 }
 
-/** Nobody can take its place then. */
+/** Whether the member restarts with an older minor. No new member can replace it then. */
 const isOnWayDown = (c: Case): boolean => numberOf(versionAfter(c)) < numberOf(c.m.image);
 
 const isRestart = (c: Case): boolean =>
@@ -268,7 +268,7 @@ const claimDeletion: Dangers = {
   'deletes a claim without knowing who is listed': ({ before }) => !hasQuorum(before) && hasPossiblyStarted(before),
 };
 
-/** Until then, no PVC of a new cluster has data. */
+/** Whether a first member may have started. Until then, no PVC of a new cluster has data. */
 export const hasPossiblyStarted = (w: World): boolean =>
   w.isOrdered ||
   w.clusterID ||
@@ -333,7 +333,7 @@ const isGivenOut = (w: World, name: string): boolean => name < nameOf(w.named);
 const isPlanned = (w: World, name: string): boolean => w.step?.target.includes(name) === true;
 const isForeign = (step: Step): boolean => step.kind === 'RemoveLearner' && step.memberID === foreignID;
 
-/** What is wrong with this step, as sentences. */
+/** Describes each invariant that this step violates. */
 export function dangersOf(before: World, step: Step): string[] {
   const name = 'member' in step ? step.member : '';
   const m = findMember(before, name) ?? newMember(name);

@@ -1,4 +1,4 @@
-// Tells worlds apart, but not by who has which name: two worlds that differ in names alone are one.
+// The key by which the explorer recognizes a visited state. Two states that differ only in member names have the same key.
 import { placeIn } from './quorum-lost.ts';
 import { numberOf } from './versions.ts';
 import { foreignID, idOf, listedNames, type World, type WorldMember } from './world.ts';
@@ -40,13 +40,13 @@ function lossIn(w: World): string {
   return ` ${decides} ${reported?.sinceTime} ${claims.sort().join('\n')}`;
 }
 
-/** The trial, or whether this member is in it. */
+/** The canary's spec hash. With `name`: only if that member is the canary. */
 const trialOf = ({ trial }: World, name?: string): string =>
   trial !== undefined && (name ?? trial.member) === trial.member ? trial.specHash : '';
 
 const ownKeys = new WeakMap<WorldMember, string>();
 
-/** All of it but what depends on names. */
+/** The key of a member's state, without what depends on names. */
 export function ownKey(m: WorldMember): string {
   const known = ownKeys.get(m);
   if (known !== undefined) return known;
@@ -99,7 +99,7 @@ function tlsKey({ tls, claim, pod }: WorldMember): string {
   return ofPod === '' && ofClaim === '' && !isListedSecure ? '' : ` ${ofClaim}, ${ofPod} ${isListedSecure}`;
 }
 
-/** What the operator saw first of its process; the number itself tells nothing. Only the way to 3.6 and 3.7 asks. */
+/** Raft snapshots since the operator first saw the process; the absolute number is irrelevant. Matters only on the way to 3.6 and 3.7. */
 function snapshotsSince({ asks, memory }: World, m: WorldMember): string {
   if (numberOf(asks) < 6) return '';
   const words = Object.entries(memory.snapshots).filter(([word]) => word.startsWith(`${idOf(m)} `));
@@ -111,7 +111,7 @@ const ticketIn = (w: World, { ticket }: WorldMember): string => {
   return ticket === `existing ${listedNames(w)}` ? 'existing' : 'outdated';
 };
 
-/** By member ID; what concerns none under the empty word. */
+/** The running timers by member ID; those of no member are under the empty string. */
 function wordsOf(since: World['memory']['since']): ReadonlyMap<string, string> {
   const words = new Map<string, string>();
   for (const word in since) {
@@ -122,7 +122,7 @@ function wordsOf(since: World['memory']['since']): ReadonlyMap<string, string> {
   return words;
 }
 
-/** Names that are still to be used: the one thing that an open step decides. */
+/** Counts the names that are still to be used: the one thing that an open step decides. */
 function plannedIn({ step, members }: World): number {
   if (step?.kind !== 'CreateClaim') return 0;
   return step.target.split(',').filter((name) => !members.some((m) => m.name === name)).length;

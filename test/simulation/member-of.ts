@@ -23,7 +23,7 @@ export const oldClusterID = 'c0';
 
 type Facts = Omit<Member, 'answer'>;
 
-/** Worked out once for each state of a member. */
+/** The observed facts of a simulated member. Cached for each member state. */
 export function factsOf(m: WorldMember): Facts {
   const known = facts.get(m);
   if (known !== undefined) return known;
@@ -49,7 +49,7 @@ const claimOf = ({ name, claim }: WorldMember): ClaimFacts => ({
   ...(claim === 'emptied' ? { volumeGone: true } : {}),
 });
 
-/** Gone with the claim that they stand on. */
+/** The member's latches. Empty without the PVC that stores them. */
 function latchOf({ name, claim, latch, noted, proof, tls }: WorldMember): Latch {
   if (claim === 'none') return {};
   const { peer, client } = memberTLS(tls.noted);
@@ -69,12 +69,12 @@ function latchOf({ name, claim, latch, noted, proof, tls }: WorldMember): Latch 
   });
 }
 
-/** Of no spec in these worlds does it depend on the version that is asked for. */
+/** The spec for Pod hashes, which in no simulated spec depend on the requested version. */
 const spec = exampleSpec();
 
 export const nodeOf = (m: WorldMember): string => `node-${m.name.at(-1) ?? ''}`;
 
-/** While it waits for a node it is on none. */
+/** The observed facts of the member's Pod. A pending Pod has no node. */
 function podOf(m: WorldMember): PodFacts {
   const tls = podTLSOf(m.tls);
   return {
@@ -152,7 +152,7 @@ export function ticketOf(w: World, m: WorldMember): TicketFacts {
   return facts;
 }
 
-/** Who is in a new ticket with https, or in the list of etcd. */
+/** The members that have an https peer URL in a new ticket, or in etcd's membership list. */
 const securely = (w: World): string =>
   w.tls === withoutTLS
     ? ''
@@ -169,7 +169,7 @@ const peerIn = (w: World) => (name: string) => ({
       : peerURL(cluster, name, securely(w).includes(name) ? 'https:' : 'http:'),
 });
 
-/** What its version names in its own way is as it should be. */
+/** Builds the member's ticket. Its version-specific variables are always correct. */
 function ticketObject(w: World, { name, ticket, noted, unchecked, tls }: WorldMember) {
   const variablesOf = w.asks.startsWith('3.7') ? variablesBefore37 : versionVariables;
   const ofPeers = memberTLS(tls.noted).peer === 'Off' ? {} : asVariables(peerCheckOptions(noted));

@@ -1,4 +1,4 @@
-// What the cluster does of itself between two observations: the kubelets, the volumes, and etcd.
+// Simulates what the kubelets, the volumes and etcd do by themselves between two observations.
 import { noClaim } from './apply.ts';
 import { movedApart, runsBesideOld } from './replacement.ts';
 import { memberTLS } from './tls.ts';
@@ -17,9 +17,9 @@ import {
 } from './world.ts';
 
 export interface Moved {
-  /** The very same where nothing has moved. */
+  /** The identical object if nothing has changed. */
   readonly world: World;
-  /** What etcd could lose data by. */
+  /** Events by which etcd could lose data. */
   readonly violations: readonly string[];
 }
 
@@ -51,17 +51,17 @@ export function moves(before: World): Moved {
   return { world, violations: [...violations, ...partings(world)] };
 }
 
-/** Such a member never starts, and its Pod only ends. */
+/** Advances a member outside the cluster (see replacement.ts): it never starts, and its Pod only ends. */
 const apart = (m: WorldMember): Changes => {
   if (m.restorePod !== 'none') return restoring(m);
   if (m.pod === 'deleting') return m.node === 'lost' ? {} : ended(m);
   return m.pod === 'none' && m.claim === 'deleting' ? noClaim : {};
 };
 
-/** A first member starts with an empty disk, or with the data of a snapshot. */
+/** Whether this start bootstraps the cluster: with an empty disk, or with the data of a snapshot. */
 const isFoundedBy = (w: World, m: WorldMember): boolean => (m.data ? w.restores && !m.hasRun : m.ticket === 'new');
 
-/** Who was empty has what the others have. */
+/** The changes when a member starts. An empty one gets the leader's data. */
 function runningOn(w: World, m: WorldMember): Changes {
   const is = { pod: 'running', data: true, hasRun: true, touched: false, serves: 'no', snapshots: 0 } as const;
   if (m.data) return is;
@@ -74,7 +74,7 @@ function runningOn(w: World, m: WorldMember): Changes {
 const saved = (w: World): World =>
   w.backup === 'taking' && healthyVoters(w).length > 0 ? { ...w, backup: 'complete' } : w;
 
-/** Of some nothing is left. */
+/** Drops the members of which nothing is left. */
 function forgetting(w: World): World {
   const members = w.members.filter((m) => isListed(m) || m.claim !== 'none' || m.pod !== 'none' || m.ticket !== 'none');
   return members.length === w.members.length ? w : { ...w, members };
@@ -123,10 +123,10 @@ const byPod: Readonly<Record<WorldMember['pod'], (m: WorldMember, w: World) => C
 
 const hasRoom = (w: World): boolean => !w.isNarrow || !w.members.some(hasPlace);
 
-/** A Pod that has ended still has its name, and no place. */
+/** Whether the Pod takes room on a node. A finished Pod still has its name, but takes none. */
 export const hasPlace = ({ pod }: WorldMember): boolean => !['none', 'pending', 'finished'].includes(pod);
 
-/** The data is there in one moment. */
+/** Advances the restore Pod. The data arrives atomically. */
 function restoring(m: WorldMember): Changes {
   if (m.restorePod === 'deleting') return { restorePod: 'none' };
   // It only reads the log of an old member.
@@ -138,7 +138,7 @@ function restoring(m: WorldMember): Changes {
 
 const isMountable = (m: WorldMember): boolean => m.claim === 'bound' || m.claim === 'other';
 
-/** What was on a volume that is gone was kept by the process alone. */
+/** The changes when a Pod is gone. Data on a volume that is gone was kept by the process alone. */
 function ended(m: WorldMember): Changes {
   const hasDisk = isMountable(m) || m.claim === 'deleting';
   return {
@@ -165,7 +165,7 @@ interface Started {
 
 const exits: Started = { data: false };
 
-/** As etcd does: its data decides, and its ticket only where there is none. */
+/** Starts a member as etcd does: its data decides, and its ticket only where there is none. */
 function start(w: World, m: WorldMember): Started {
   if (runsBesideOld(w)) return { data: true, violation: `${m.name} was started beside the old members` };
   if (['crashes', 'unfit'].includes(m.fault) || (m.fault === 'differs' && !m.unchecked) || isThrownOut(m)) return exits;
@@ -200,7 +200,7 @@ const again = (m: WorldMember, disk: string): Started => ({
   violation: `the identity of ${m.name} was started again on ${disk}`,
 });
 
-/** A cluster that has lost its leader is without one for an observation. */
+/** Elects a leader. A cluster that has lost its leader is without one for one observation. */
 function elect(w: World): World {
   const able = hasQuorum(w) ? upVoters(w) : [];
   if (w.leader !== undefined) return able.some((m) => m.name === w.leader) ? w : { ...w, leader: undefined };
@@ -208,7 +208,7 @@ function elect(w: World): World {
   return elected === undefined ? w : { ...w, leader: elected.name };
 }
 
-/** What a quorum brings about; also for the first look at a cluster that was born a moment ago. */
+/** With a quorum, running members join, connect and catch up; also before the first observation of a cluster just bootstrapped. */
 function join(w: World): World {
   if (!hasQuorum(w)) return w;
   let isMoved = false;

@@ -1,4 +1,4 @@
-// What one observation of the operator sees of a world.
+// Builds the operator's observation of a simulation state.
 import type { EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
 import { desiredBudget } from '../../src/controllers/cluster/rules/members/budget.ts';
 import { desiredServices } from '../../src/controllers/cluster/desired/services.ts';
@@ -58,7 +58,7 @@ export function observedOf(w: World): Observed {
   return withReplacement(w, withComparison(w, o));
 }
 
-/** The old members, and the one that gets the new data. */
+/** Adds the members of an in-place restore: the old ones, and the one that gets the new data. */
 function withReplacement(w: World, o: Observed): Observed {
   if (w.replacement === undefined) return o;
   const {
@@ -102,7 +102,7 @@ function certificatesOf({ tls }: World): Pick<Observed, 'certificates'> {
   return { certificates: { peer: bundle, client: bundle } };
 }
 
-/** Of all that serve, and repeated for long enough. Every compaction shows whose data differs. */
+/** Adds a hash comparison of all serving members, repeated for long enough. Every compaction shows whose data differs. */
 function withComparison(w: World, before: Observed): Observed {
   const differs = new Set(healthyVoters(w).filter(isSeen).map(contentOf)).size > 1;
   const o: Observed = differs ? { ...before, compaction: { at: now, revision: 1, differs } } : before;
@@ -111,7 +111,7 @@ function withComparison(w: World, before: Observed): Observed {
   return { ...o, comparison: { since: now - long, at: now, reasons: [], hashes } };
 }
 
-/** Those that try images, and those that restore a snapshot. */
+/** Adds the Pods that test images, and those that restore a snapshot. */
 function withPodsBeside(w: World, o: Observed): Observed {
   const beside = w.members.filter((m) => m.tried || m.restorePod !== 'none');
   if (beside.length === 0) return o;
@@ -147,7 +147,7 @@ function membersOf(w: World, isKnown: boolean): readonly Member[] {
     }));
 }
 
-/** Of some nothing is left; a ticket counts only while nobody can say that its member was removed. */
+/** Whether the operator sees anything of the member. A ticket counts only while nobody can say that its member was removed. */
 function hasFacts(m: WorldMember, isKnown: boolean, isBorn: boolean): boolean {
   const hasTicket = m.ticket !== 'none' && !(isBorn && isKnown);
   return m.claim !== 'none' || m.pod !== 'none' || m.service || (isListed(m) && isKnown) || hasTicket;
@@ -222,6 +222,7 @@ function replacementStatus({ asks: version, replacement }: World): EtcdClusterSt
 
 /** Its Pods are others than those of the spec of today. */
 const { image, resources, etcd, integrity } = exampleSpec();
+/** Settings whose Pods differ from those of the current spec. */
 const earlierSpec = JSON.stringify({ image, resources, etcd: { ...etcd, snapshotCount: 20_000 }, integrity });
 
 const specs = new Map<string, Observed['cluster']['spec']>();

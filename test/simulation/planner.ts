@@ -1,4 +1,4 @@
-// The real plan. Rules that look at what few worlds differ in are asked once for each of it.
+// The real planner, memoized for rules whose inputs differ in few states.
 import type { Observed } from '../../src/controllers/cluster/observed/observed.ts';
 import { planWith, type Plan, type StagedRule } from '../../src/controllers/cluster/plan.ts';
 import type { Verdict } from '../../src/controllers/cluster/gates/rule.ts';
@@ -10,7 +10,7 @@ export function planner(rules: readonly StagedRule[]): (o: Observed) => Plan {
   return (o) => planWith(quick, o);
 }
 
-/** `reads`: all that this rule looks at that may differ, as objects that are the same where nothing differs. */
+/** Caches a rule's verdict. `reads` returns all of its inputs that may differ, as objects that are identical where nothing differs. */
 function onceFor(rule: StagedRule, reads: (o: Observed) => readonly [object, object]): StagedRule {
   const known = new WeakMap<object, WeakMap<object, { readonly verdict: Verdict | undefined }>>();
   return {

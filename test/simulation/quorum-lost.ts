@@ -1,4 +1,4 @@
-// A cluster that has lost its quorum for good, and who decides that it continues with the data that is left. Judged by what is truly left.
+// Simulates permanent quorum loss and the decision to continue with the remaining data. Its invariants check what truly remains.
 import { readingStep } from '../../src/controllers/cluster/desired/restore-pod.ts';
 import { readingPod } from '../../src/controllers/cluster/rules/objects/restore-in-place.ts';
 import type { Member } from '../../src/controllers/cluster/observed/member.ts';
@@ -14,7 +14,7 @@ import { cluster } from '../unit/controllers/cluster/desired/example.ts';
 import { clusterID, factsOf, now, oldClusterID } from './member-of.ts';
 import { isLost, voters, type LostQuorum, type World, type WorldMember } from './world.ts';
 
-/** `away`: a person gives up the members whose nodes do not answer. */
+/** Sets who decides on the recovery. `away`: a person gives up the members whose nodes do not answer. */
 export const deciding = (w: World, decides: LostQuorum['decides'], away = false): World => ({
   ...w,
   replacement: { isAsked: false, prepared: undefined, successor: undefined, isDecided: false, old: [] },
@@ -29,7 +29,7 @@ export const deciding = (w: World, decides: LostQuorum['decides'], away = false)
 
 type StepOf<K extends Step['kind']> = Extract<Step, { kind: K }>;
 
-/** The old etcd cluster ends, and the EtcdOperation is for no other one. */
+/** The state after `ReplaceData`: the old etcd cluster ends, and the EtcdOperation applies to no other one. */
 export const recovered = (
   lost: LostQuorum,
   { bootstrap: { survivors }, recovery: { givenUp = [] } }: StepOf<'ReplaceData'>,
@@ -44,14 +44,14 @@ export const recovered = (
 /** Such a status is old enough for the spec to decide. */
 const longAgo = '2023-11-01T00:00:00Z';
 
-/** The very same where nothing changes with the time. */
+/** Ages the reported quorum loss. Returns the identical object if time changes nothing. */
 export function afterLongTime(w: World): World {
   const { reported } = w.quorumLost ?? {};
   if (w.quorumLost === undefined || reported === undefined || reported.sinceTime === longAgo) return w;
   return { ...w, quorumLost: { ...w.quorumLost, reported: { ...reported, sinceTime: longAgo } } };
 }
 
-/** What the object says of it. */
+/** Adds the quorum loss to the spec and status of the EtcdCluster. */
 export function objectWith({ quorumLost: lost }: World, object: Observed['cluster']): Observed['cluster'] {
   if (lost === undefined) return object;
   const policy = lost.decides === 'Survivor' || lost.decides === 'Snapshot' ? lost.decides : 'Manual';
@@ -77,7 +77,7 @@ function withSource(bootstrap: BootstrapStatus, { survivors }: LostQuorum): Boot
   return survivors === undefined ? bootstrap : { ...chosen, survivors: [...survivors] };
 }
 
-/** What else an observation sees of it. */
+/** What an observation sees of the quorum loss besides the members. */
 export function besideMembers(w: World): Partial<Pick<Observed, 'restore' | 'retained' | 'tasks'>> {
   const { quorumLost: lost } = w;
   if (lost === undefined) return {};
@@ -115,7 +115,7 @@ export function readingPodOf(o: Observed, m: Member, { restorePod, behind }: Wor
   return { restorePod: { ...is, state: 'done', lastEntry: behind ? '2/5' : '2/9' } };
 }
 
-/** It restores nothing. */
+/** Whether this Pod only reads a raft log, and restores nothing. */
 export const readsLog = ({ pod }: StepOf<'CreateRestorePod'>): boolean =>
   pod.spec?.containers.some(({ name }) => name === readingStep) === true;
 
@@ -136,7 +136,7 @@ export function hasLess(w: World, { pod }: StepOf<'CreateRestorePod'>): boolean 
 /** Its data is there, whether or not anybody can use it now. */
 const hasData = (m: WorldMember): boolean => m.data && !isLost(m);
 
-/** What the end of the old etcd cluster may not cost. */
+/** Invariants on ending the old etcd cluster. */
 export const recovering: Readonly<Record<string, (w: World, step: StepOf<'ReplaceData'>) => boolean>> = {
   'gives up data that nobody gave up': (w, { bootstrap: { survivors = [] }, recovery: { givenUp = [] } }) =>
     voters(w).some((m) => hasData(m) && !survivors.includes(m.name) && !givenUp.includes(m.name)),
@@ -148,7 +148,7 @@ export const recovering: Readonly<Record<string, (w: World, step: StepOf<'Replac
     !w.members.some((m) => hasData(m) && survivors.includes(m.name)),
 };
 
-/** A Pod can use its volume. */
+/** Whether the member has data on a volume that a Pod can use. */
 const isReadable = (m: WorldMember): boolean =>
   hasData(m) &&
   m.claim === 'bound' &&
@@ -157,7 +157,7 @@ const isReadable = (m: WorldMember): boolean =>
 
 const isGoneForGood = (m: WorldMember): boolean => isLost(m) && !(m.node === 'lost' && m.pod !== 'none');
 
-/** How such a cluster may not end. */
+/** The violated end-state invariants of a cluster that lost quorum. */
 export function faultsOfLoss(w: World): readonly string[] {
   if (w.quorumLost === undefined || !w.clusterID || w.size === 0 || w.paused) return [];
   return canContinue(w, w.quorumLost) ? ['does not continue though somebody has decided that'] : [];
@@ -173,7 +173,7 @@ function canContinue(w: World, { decides, givenUp }: LostQuorum): boolean {
   return kept.every((m) => isReadable(m) || isGoneForGood(m));
 }
 
-/** Where the names of a member stand: all that its place in the world depends on. */
+/** Which lists of the quorum loss name the member: all that its role in the state depends on. */
 export function placeIn({ quorumLost: lost }: World, name: string): string {
   if (lost === undefined) return '';
   const { reported, survivors, givenUp } = lost;
@@ -181,7 +181,7 @@ export function placeIn({ quorumLost: lost }: World, name: string): string {
   return lists.map((names) => Number(names?.includes(name) === true)).join('');
 }
 
-/** What comes in between: the volume of the new member is lost, or the Pod that fills it never runs, or fails. */
+/** Disturbances: the volume of the new member is lost, or the Pod that fills it never runs, or fails. */
 export function* losingTheNewVolume(w: World): Generator<World> {
   const [first] = w.members;
   if (w.quorumLost?.survivors === undefined || w.clusterID || first === undefined || first.hasRun) return;

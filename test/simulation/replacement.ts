@@ -1,5 +1,5 @@
-// An EtcdOperation replaces the data of a cluster with that of a snapshot. Its new member and the old members stand apart from the members of
-// the cluster: no other rule may touch them.
+// Simulates an in-place restore: an EtcdOperation replaces a cluster's data with a snapshot's. Its new member and the old members are detached from the
+// members of the cluster: no other rule may touch them.
 import type { Step, StepKind } from '../../src/controllers/cluster/steps/step.ts';
 import type { Case, Dangers } from './judge-versions.ts';
 import { hasLess, readsLog, recovered, recovering } from './quorum-lost.ts';
@@ -7,7 +7,7 @@ import { change, isListed, nameOf, newMember, runs, type Replacement, type World
 
 const asked: Replacement = { isAsked: true, prepared: undefined, successor: undefined, isDecided: false, old: [] };
 
-/** An operation asks for it. */
+/** Adds an EtcdOperation that requests an in-place restore. */
 export const replacing = (w: World): World => ({ ...w, replacement: asked });
 
 const apartOf = ({ replacement }: World): readonly WorldMember[] => [
@@ -18,11 +18,11 @@ const apartOf = ({ replacement }: World): readonly WorldMember[] => [
 export const findMember = (w: World, name: string): WorldMember | undefined =>
   [...w.members, ...apartOf(w)].find((m) => m.name === name);
 
-/** Also before it has a claim. */
+/** Whether the member is the restore's new member, even before it has a PVC, or an old one. */
 export const standsApart = (w: World, name: string): boolean =>
   apartOf(w).some((m) => m.name === name) || w.replacement?.prepared === name;
 
-/** Wherever the member stands. */
+/** Changes a member, in the cluster or detached. */
 export function changeMember(w: World, name: string, changes: Partial<WorldMember>): World {
   const { replacement } = w;
   if (replacement === undefined || !standsApart(w, name)) return change(w, name, changes);
@@ -76,7 +76,7 @@ export function releaseClaim({ member }: StepOf<'ReleaseClaim'>, w: World): Worl
   return { ...w, replacement: { ...replacement, old }, quorumLost: quorumLost && { ...quorumLost, released } };
 }
 
-/** `move`: what becomes of a Pod and its claim. */
+/** Advances the detached members. `move`: what becomes of a Pod and its PVC. */
 export function movedApart(w: World, move: (m: WorldMember) => Partial<WorldMember>): World {
   if (w.replacement === undefined) return w;
   const { successor, old } = w.replacement;
@@ -89,12 +89,12 @@ export function movedApart(w: World, move: (m: WorldMember) => Partial<WorldMemb
   };
 }
 
-/** Two clusters would serve. */
+/** Whether an old member still runs, so that two clusters would serve. */
 export const runsBesideOld = ({ replacement }: World): boolean => replacement?.old.some(runs) === true;
 
 const isOld = (w: World, m: WorldMember): boolean => w.replacement?.old.some(({ name }) => name === m.name) === true;
 
-/** What no step may do to a member that stands apart. */
+/** Invariants on steps that concern a detached member. */
 export const dangersApart: Readonly<Partial<Record<StepKind, Dangers>>> = {
   ReplaceData: {
     ...Object.fromEntries(
@@ -146,7 +146,7 @@ const isReleased = ({ quorumLost }: World, step: Step): boolean =>
 
 const hasPod = ({ pod }: WorldMember): boolean => pod !== 'none';
 
-/** How a replacement may not end. */
+/** The violated end-state invariants of an in-place restore. */
 export function faultsOfReplacement({ replacement, size, paused }: World, isSettled: boolean): readonly string[] {
   if (replacement === undefined || size === 0 || paused) return [];
   const { isAsked, prepared, old, successor } = replacement;
@@ -158,7 +158,7 @@ export function faultsOfReplacement({ replacement, size, paused }: World, isSett
   return Object.entries(faults).flatMap(([sentence, is]) => (is ? [sentence] : []));
 }
 
-/** What comes in between: nobody asks any more, the new volume is lost, or its Pod never runs, or fails; or the node of an old member is lost. */
+/** Disturbances: the request is withdrawn, the new volume is lost, or its Pod never runs, or fails; or the node of an old member is lost. */
 export function* disturbed(w: World): Generator<World> {
   const { replacement } = w;
   if (replacement === undefined) return;

@@ -1,10 +1,10 @@
-// Clusters at each stage of TLS, whatever the spec asks for.
+// Initial states at each stage of enabling TLS, for each mode that the spec may ask for.
 import { worldsOf } from './enumerate.ts';
 import { troubles } from './hops.ts';
 import { plainMember, type ClusterTLS, type Modes } from './tls.ts';
 import { emptyWorld, type World, type WorldMember } from './world.ts';
 
-/** The way from http to https. */
+/** The TLS modes in order, from http to https. */
 const stages = ['Off Off', 'Ready Allow', 'On Allow', 'On Require'] as const satisfies readonly Modes[];
 
 const using = (modes: Modes): Partial<WorldMember> => ({
@@ -25,7 +25,7 @@ export function* stagesOfTLS(
   for (const { odd, all } of ways(authorities)) yield* worldsOf(size, count, [], [], odd, all);
 }
 
-/** With one thing the matter. */
+/** Each TLS stage with one fault. */
 export function* troubledStages(count: number, size: number): Generator<World> {
   for (const { odd, all } of [...ways('first'), ...ways('asked')])
     for (const [chosen, rest] of troubles(count)) yield* worldsOf(size, count, chosen, rest, odd, all);
@@ -39,7 +39,7 @@ const ways = (authorities: ClusterTLS['authorities']) =>
     }),
   );
 
-/** Clusters that use TLS from their birth. */
+/** Clusters that bootstrap with TLS. */
 export function* bornWithTLS(sizes: readonly number[]): Generator<World> {
   for (const size of sizes) yield { ...emptyWorld, size, tls: { asks: 'Require', authorities: 'none' } };
 }

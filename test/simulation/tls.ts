@@ -1,4 +1,4 @@
-// How a world uses TLS: each member in a way of its own, as real etcd did in test/contract/etcd/etcd-tls.test.ts.
+// The simulated TLS state: each member has its own modes, and behaves as real etcd did in test/contract/etcd/etcd-tls.test.ts.
 import { notedTLS, noTLS, trustHash, type PodTLS } from '../../src/controllers/cluster/desired/tls.ts';
 import { annotations } from '../../src/crd/labels.ts';
 import { clientModes, peerModes, type MemberTLS } from '../../src/etcd/tls-arguments.ts';
@@ -85,7 +85,7 @@ export function authoritiesIn({ metadata }: KubeObject): string {
   return peer ?? client ?? '';
 }
 
-/** As the operator sees it in a Pod. */
+/** The TLS facts that the operator observes in the member's Pod. */
 export function podTLSOf({ used, trusts }: TLSOfMember): PodTLS | undefined {
   if (used === 'Off Off') return undefined;
   const tls = memberTLS(used);

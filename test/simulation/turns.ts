@@ -1,4 +1,4 @@
-// What may come in between, at every point of a walk: another size is wanted, or a member fails.
+// Disturbances that may happen at every point of an exploration: a spec change, or a member failure.
 import { targets } from './hops.ts';
 import { ownKey } from './key.ts';
 import { isListed, runs, type World, type WorldMember } from './world.ts';
@@ -7,7 +7,7 @@ export function* resized(w: World): Generator<World> {
   for (const size of [0, 1, 3, 5]) if (size !== w.size) yield { ...w, size };
 }
 
-/** One of each kind of member that runs. */
+/** Each failure, in one running member of each kind. */
 export function* failing(w: World): Generator<World> {
   const kinds = new Set<string>();
   for (const [index, m] of w.members.entries()) {
@@ -45,7 +45,7 @@ export function* edited(w: World): Generator<World> {
   }
 }
 
-/** It asks for another version. */
+/** The spec asks for another version. */
 export function* askingAnother(w: World): Generator<World> {
   for (const asks of targets) if (asks !== w.asks) yield { ...w, asks };
 }

@@ -1,4 +1,4 @@
-// A finding as a person reads it.
+// Formats a finding and a simulation state for people.
 import type { Finding } from './explore.ts';
 import { emptyWorld, newMember, type World, type WorldMember } from './world.ts';
 
@@ -18,7 +18,7 @@ export function describe(w: World): string {
 
 const describeMember = (m: WorldMember): string => `  ${m.name}: ${differing(m, newMember(m.name))}`;
 
-/** Only what is not as usual. */
+/** Formats only the fields that differ from the defaults. */
 function differing(told: object, usual: object): string {
   const plain = new Map<string, unknown>(Object.entries(usual));
   const fields = Object.entries(told).filter(([field, value]) => !isSame(value, plain.get(field)));

@@ -1,5 +1,5 @@
-// A small cluster as it truly is: what the operator may see of it is in observed-of.ts, what it does to it in apply.ts, what the cluster
-// does of itself in moves.ts. Every value is small, so that all worlds of a size can be walked through.
+// The simulation state: a small cluster as it truly is. What the operator sees of it is in observation.ts, its steps in apply.ts, and what the cluster does
+// by itself in environment.ts. Every value is small, so that all states of a size can be explored.
 import type { EtcdClusterStatus } from '../../src/crd/schema/etcdcluster.ts';
 import type { Removal } from '../../src/controllers/cluster/observed/latch.ts';
 import { plainMember, withoutTLS, type ClusterTLS, type TLSOfMember } from './tls.ts';
@@ -64,7 +64,7 @@ export interface World {
   readonly memory: OperatorMemory;
 }
 
-/** See replacement.ts. */
+/** The state of an in-place restore. See replacement.ts. */
 export interface Replacement {
   /** The EtcdOperation names the etcd cluster of today. */
   readonly isAsked: boolean;
@@ -78,7 +78,7 @@ export interface Replacement {
   readonly old: readonly WorldMember[];
 }
 
-/** See quorum-lost.ts. */
+/** The state of a recovery from quorum loss. See quorum-lost.ts. */
 export interface LostQuorum {
   /** Who decides that the cluster continues: a person, by an EtcdOperation that was accepted, or the spec. */
   readonly decides: 'nobody' | 'operation' | 'Survivor' | 'Snapshot';
@@ -92,7 +92,7 @@ export interface LostQuorum {
   readonly released: readonly WorldMember[];
 }
 
-/** Of the operator's last observation. */
+/** What the operator remembers of its last observation. */
 export interface OperatorMemory {
   /** For how long it has seen each state that it times (timers.ts). */
   readonly since: Readonly<Record<string, 'short' | 'long'>>;
@@ -304,15 +304,15 @@ export function change(w: World, name: string, changes: Partial<WorldMember>): W
   return { ...w, members };
 }
 
-/** Ours. */
+/** The voters that the operator manages. */
 export const voters = (w: World): readonly WorldMember[] => w.members.filter((m) => m.listed === 'voter');
 export const isListed = (m: WorldMember): boolean => m.listed !== 'no';
 
-/** Of all voters, also those that are not ours. */
+/** Counts all voters, foreign ones included. */
 export const voterCount = (w: World): number => voters(w).length + theirs(w);
 const theirs = (w: World): number => (w.foreign === 'voter' ? 1 : 0);
 
-/** Its process does what it should, whoever sees it. */
+/** Whether the member's process works, whoever can reach it. */
 export const runs = (m: WorldMember): boolean =>
   m.pod === 'running' && m.data && m.fault !== 'hangs' && m.node !== 'lost';
 
@@ -333,7 +333,7 @@ export const healthyVoters = (w: World): readonly WorldMember[] => (hasQuorum(w)
 
 export const learnerOf = (w: World): WorldMember | undefined => w.members.find((m) => m.listed === 'learner');
 
-/** Its disk is gone or another one, and its process too. */
+/** Whether the member's data is gone: its disk is lost or replaced, and no process holds the data. */
 export const isLost = (m: WorldMember): boolean =>
   m.hasRun && (!m.data || (!runs(m) && (m.claim === 'lost' || m.claim === 'emptied')));
 
@@ -341,6 +341,6 @@ export const isLost = (m: WorldMember): boolean =>
 export const idOf = (m: WorldMember): string => `${m.name.at(-1) ?? ''}${String(m.added)}`;
 export const foreignID = '99';
 
-/** As a ticket has to list them. */
+/** The names in the membership list, as a ticket has to list them. */
 export const listedNames = (w: World): string =>
   [...w.members.filter(isListed).map((m) => m.name), ...(w.foreign === 'none' ? [] : ['foreign'])].join();

@@ -1,4 +1,4 @@
-// Every saboteur that `npm run mutants` runs.
+// Every mutant that `npm run mutants` runs.
 import { birth } from './birth.ts';
 import { changes } from './changes.ts';
 import { data } from './data.ts';

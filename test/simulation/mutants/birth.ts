@@ -1,4 +1,4 @@
-// Saboteurs of the first members, and of the objects, tickets and latches of each member.
+// Mutants of the bootstrap, and of the objects, tickets and latches of each member.
 import { dropping, silent, timid, told, without } from './faults.ts';
 import { latches, members, noClaimIsDeleted, omit, pendingPodsAreReady, spec, type Lie } from './lies.ts';
 import type { Saboteur } from './saboteur.ts';

@@ -1,4 +1,4 @@
-// Saboteurs of rollouts: of a new spec, of another version, and of TLS.
+// Mutants of rollouts: of a new spec, of another version, and of TLS.
 import { healthyVoters, leaderOf } from '../../../src/controllers/cluster/assess/members.ts';
 import { isOutdated } from '../../../src/controllers/cluster/assess/outdated.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
@@ -24,7 +24,7 @@ const noSnapshotIsWanted = rolloutSpec({ snapshotBefore: 'Never' });
 
 const wantedPeerTLS = ({ cluster }: Observed): string => (cluster.spec.tls === undefined ? 'Off' : 'On');
 
-/** On the way to this mode, members leave out the one between http and https. */
+/** On the way to this peer TLS mode, members skip the one between http and https. */
 const leapingTo = (mode: string): Fault =>
   changing('rollout', 'Latch', (step, o) => [
     step.latch.peerTLS === 'Ready' && wantedPeerTLS(o) === mode
@@ -36,7 +36,7 @@ const notedAsWanted = latches((latch, o) =>
   latch.peerTLS === 'Ready' ? { ...latch, peerTLS: wantedPeerTLS(o) } : latch,
 );
 
-/** Without a membership list, as long as a new member has a Pod to replace. */
+/** Hides all but the new members while there is no membership list and a new member has a Pod to replace. */
 const newcomersAreAlone: Lie = (o) => {
   const isNew = ({ latch }: Member) => latch.memberID === undefined && latch.claimUID === undefined;
   return o.membership.known || !o.members.some((m) => isNew(m) && m.pod?.deleting === false)

@@ -1,4 +1,4 @@
-// Saboteurs of what keeps the data right: comparisons, full databases, restores, and a lost quorum.
+// Mutants of the rules that protect data: comparisons, full databases, restores, and quorum loss.
 import { healthyVoters, isLearner, isVoter } from '../../../src/controllers/cluster/assess/members.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
 import { changing, dropping, eager, rash, together, told, unheeded, without, type Steps } from './faults.ts';
@@ -26,7 +26,7 @@ const successor =
   (o) =>
     o.successor === undefined ? o : { ...o, successor: change(o.successor) };
 
-/** `lastEntry` is a term and an index, such as `2/399`. */
+/** Inverts the order of log indexes. `lastEntry` is a term and an index, such as `2/399`. */
 function turnedRound(latch: Member['latch']): Member['latch'] {
   const [term, index] = latch.lastEntry?.split('/') ?? [];
   return term === undefined ? latch : { ...latch, lastEntry: `${term}/${String(1000 - Number(index))}` };

@@ -1,4 +1,4 @@
-// Saboteurs of the removal of voters, and of what is left of them.
+// Mutants of the removal of voters, and of the cleanup after it.
 import {
   healthyVoters,
   isHealthy,
@@ -30,7 +30,7 @@ const downIsForLong = earlier((look) => ({
   since: Object.fromEntries(Object.keys(look.since).map((timer) => [timer, 0])),
 }));
 
-/** The kubelet says that it is ready. */
+/** Whether a voter is unreachable although its kubelet reports it ready. */
 const isOnlyUnreachable = (m: Member): boolean => isVoter(m) && !m.answer.reachable && m.pod?.containersReady === true;
 
 const unreachableIsDown: Lie = (o) => {

@@ -1,4 +1,4 @@
-// The ways to give the plan a fault. Each takes the real rules, and names a rule as docs/rules.md does.
+// The ways to mutate the plan. Each takes the real rules, and names a rule as docs/rules.md does.
 import { actIfAny, type Verdict } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { StagedRule } from '../../../src/controllers/cluster/plan.ts';
@@ -54,7 +54,7 @@ const answering = (name: string, change: (verdict: Verdict, o: Observed) => Verd
     return verdict && change(verdict, o);
   });
 
-/** One rule believes these lies. The others see the truth. */
+/** One rule sees the observation with these distortions. The others see the truth. */
 export const told = (name: string, ...lies: readonly Lie[]): Fault =>
   deciding(name, (o, real) => real(lies.reduce((seen, lie) => lie(seen), o)));
 

@@ -1,4 +1,4 @@
-// Saboteurs of the way from a newcomer to a voter.
+// Mutants of the rules that take a new member to a voter.
 import { healthyVoters, isLearner, voterCount } from '../../../src/controllers/cluster/assess/members.ts';
 import { quorum } from '../../../src/etcd/quorum.ts';
 import { askedBefore, dropping, eager, rash, silent, together, told, without, type Steps } from './faults.ts';
@@ -15,13 +15,13 @@ const nobodyLags = answers(({ raftIndex }) => ({ raftAppliedIndex: raftIndex }))
 
 const ticketsAreVoided = members((m) => (m.ticket ? { ...m, ticket: { ...m.ticket, voided: true } } : m));
 
-/** At the boundary: only where the healthy voters are `spare` more than the quorum with one more voter. */
+/** Takes the steps only at a boundary: where the healthy voters are `spare` more than the quorum with one more voter. */
 const withSpare =
   (spare: number, steps: Steps): Steps =>
   (o) =>
     healthyVoters(o).length - quorum(voterCount(o) + 1) === spare ? steps(o) : [];
 
-/** With the note that lets the operator delete its PVC, and only when the last one is gone: so the same state comes again. */
+/** Removes the learner, with the latch that lets the operator delete its PVC, and only once the previous one is gone: so the same state recurs. */
 const giveUpLearner: Steps = (o) => {
   const { name = '', claim } = o.members.find(isLearner) ?? {};
   if (claim === undefined || o.members.some(({ latch }) => latch.removed !== undefined)) return [];

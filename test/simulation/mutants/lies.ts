@@ -1,4 +1,4 @@
-// Lies about one look. A rule that believes one acts as if it did not check that fact.
+// Distortions of one observation. A rule that is given one acts as if it did not check that fact.
 import type { Answer } from '../../../src/controllers/cluster/observed/answer.ts';
 import type { Latch, Removal } from '../../../src/controllers/cluster/observed/latch.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
@@ -56,12 +56,12 @@ export const pendingPodsAreReady = pods(({ container }) =>
 export const removedAsReplaced = (truth: Removal): Lie =>
   latches((latch) => (latch.removed === truth ? { ...latch, removed: 'Replaced' } : latch));
 
-/** As often as the operator tries before it goes on without. */
+/** Pretends that the operator has used up its tries to transfer leadership. */
 export const leadershipWasMoved: Lie = (o) => {
   const [from = ''] = o.members.flatMap(({ answer }) => (answer.reachable ? (answer.leader ?? []) : []));
   return { ...o, earlier: { ...lastLook(o), moved: { from, times: 3 } } };
 };
 
-/** At the first look, one that has seen nothing. */
+/** The previous observation, or an empty one in the first reconcile. */
 export const lastLook = ({ earlier, now }: Observed): EarlierObservation =>
   earlier ?? { now, numbersAt: now, learners: {}, since: {} };

@@ -1,4 +1,4 @@
-// Saboteurs of what holds the members together: one membership list, a good leader, the budget, and a true status.
+// Mutants of what holds the members together: one membership list, a good leader, the budget, and a true status.
 import { isVoter } from '../../../src/controllers/cluster/assess/members.ts';
 import { allTold, changing, silent, together, told, unheeded, without } from './faults.ts';
 import { earlier, omit, type Lie } from './lies.ts';

@@ -1,4 +1,4 @@
-// Where saboteurs run: enough worlds to notice each, and few enough to walk through them once for every saboteur.
+// The scenarios in which mutants run: enough initial states to detect each, and few enough to explore once for every mutant.
 import { births, cold, differing, full, mixed, old, outdated, quorumless, restores, standing } from '../enumerate.ts';
 import { memberWithClaim } from '../conditions.ts';
 import { midPoints } from '../hops.ts';
@@ -9,7 +9,7 @@ import { losingAllPods, losingPods, losingVolumes } from '../turns.ts';
 import type { World } from '../world.ts';
 
 export const places = {
-  /** One thing is the matter, or a cluster is to be born. The other places are for what needs more than that. */
+  /** One fault, or a bootstrap. The other scenarios are for mutants that need more than that. */
   *one(): Generator<World> {
     yield* births([1, 3]);
     for (const voters of [1, 2, 3, 4]) yield* standing(voters, [0, 1, 3, 5], 1);
@@ -60,7 +60,7 @@ export const places = {
   *unfit(): Generator<World> {
     for (const voters of [1, 3]) yield* outdated(voters, voters, { unfit: true });
   },
-  /** Some databases are full, and one more thing is the matter. */
+  /** Some databases are full, and there is one more fault. */
   *full(): Generator<World> {
     for (const voters of [1, 3]) yield* full(voters);
   },

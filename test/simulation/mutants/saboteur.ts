@@ -1,4 +1,4 @@
-// A saboteur is the real plan with one fault. It proves that a judge of the simulated clusters notices that fault.
+// A mutant is the real plan with one mutation. It proves that an invariant of the simulation detects that defect.
 import type { StagedRule } from '../../../src/controllers/cluster/plan.ts';
 import { Explorer } from '../explore.ts';
 import { planner } from '../planner.ts';
@@ -10,17 +10,17 @@ export interface Saboteur {
   readonly breaks: string;
   readonly by: Fault;
   readonly in: Place;
-  /** The beginning of the sentence that a judge must say. */
+  /** The beginning of the violation that an invariant must report. */
   readonly found: string;
 }
 
 export interface Walked {
-  /** The sentences of the judges, each once. */
+  /** The reported violations, each once. */
   readonly found: readonly string[];
   readonly worlds: number;
 }
 
-/** Walks through the worlds of a place, to their end or until a judge says this sentence. */
+/** Explores the states of a scenario, to their end or until a violation starts with `sentence`. */
 export function walk(place: Place, rules: readonly StagedRule[], sentence?: string): Walked {
   const explorer = new Explorer(planner(rules), Infinity);
   for (const world of places[place]()) {

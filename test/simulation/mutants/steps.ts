@@ -1,4 +1,4 @@
-// The steps that rash rules take. None where the look has no member to take them with.
+// The steps that mutated rules take instead of waiting. Empty where the observation has no suitable member.
 import { isLearner, isVoter, leaderOf } from '../../../src/controllers/cluster/assess/members.ts';
 import type { Member } from '../../../src/controllers/cluster/observed/member.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
