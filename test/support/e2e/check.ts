@@ -1,4 +1,4 @@
-// That a cluster is whole and nothing is left over, by the word of Kubernetes and of every member, without the operator's.
+// Checks that a cluster is complete and nothing is left over. It asks Kubernetes and every member, not the operator.
 import { listMembers, statusOf } from './etcd.ts';
 import { promise } from './failures.ts';
 import { isReady, memberClaims, memberPods, memberTickets, namesOf } from './members.ts';
@@ -40,7 +40,7 @@ export async function checkSameMembers(trial: Trial, cluster: string, names: rea
   promise(end.join() === names.join(), `the members were ${names.join()}, and are ${end.join()}`);
 }
 
-/** What there is besides one claim and one ticket for each, in words; empty where all is as it should be. */
+/** Describes PVCs and tickets that differ from the expected ones. Empty if there are none. */
 async function leftOver(trial: Trial, cluster: string, names: readonly string[], wanted: readonly string[]) {
   const claimed = namesOf(await memberClaims(trial, cluster));
   const tickets = namesOf(await memberTickets(trial, cluster));

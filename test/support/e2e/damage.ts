@@ -1,4 +1,4 @@
-// Data that is damaged for real: a value is another one in the database file of a member, which no checksum of etcd shows.
+// Corrupts data for real: changes a value in the database file of a member, which no checksum of etcd detects.
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { compact, leaderOf, put, statusOf, valueOf } from './etcd.ts';
@@ -33,7 +33,7 @@ export async function damage(trial: Trial, pod: MemberPod, number = 1): Promise<
 /** etcd itself compacts every five minutes, and keeps ten hashes. The operator asks once a minute. */
 const betweenCompactionsMs = 10_000;
 
-/** The hash of a compaction is compared after the next one. */
+/** Compacts repeatedly until the condition holds. The hash of a compaction is compared after the next one. */
 export async function compactUntil(trial: Trial, what: string, isSo: () => Promise<boolean>): Promise<void> {
   let compactedAt = 0;
   await until(what, async () => {

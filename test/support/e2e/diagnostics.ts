@@ -12,7 +12,7 @@ const root = fileURLToPath(new URL('../../e2e/diagnostics', import.meta.url));
 const everything =
   'etcdclusters,etcdoperations,etcdsnapshots,etcdsnapshotschedules,etcdusers,pods,persistentvolumeclaims,configmaps,services,endpointslices,poddisruptionbudgets,events.events.k8s.io';
 
-/** Writes all that can be had and answers the folder. What can't be had is told in its file instead. */
+/** Saves objects, logs and dumps, and returns the folder. If one cannot be read, its file has the error instead. */
 export async function saveDiagnostics(trial: Trial, scenario: string, error: unknown): Promise<string> {
   const folder = join(root, scenario);
   await rm(folder, { recursive: true, force: true });

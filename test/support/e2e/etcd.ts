@@ -103,7 +103,7 @@ export async function statusOf(trial: Trial, member: string): Promise<EtcdStatus
   };
 }
 
-/** The Pod of the member that leads, by the word of the first one that answers. During an election there is none. */
+/** The Pod of the member that leads, according to the first one that answers. During an election there is none. */
 export function leaderOf(trial: Trial, cluster: string): Promise<MemberPod> {
   return until(`a leader of ${cluster}`, async () => {
     const found = await memberPods(trial, cluster);

@@ -1,4 +1,4 @@
-// EtcdClusters in a scenario: made, changed, and waited for until they say what is expected of them.
+// Creates and changes EtcdClusters in a scenario, and waits for their status.
 import type { Condition, EtcdCluster, EtcdClusterSpec } from '../../../src/crd/schema/etcdcluster.ts';
 import type { Restore } from '../../../src/crd/schema/restore.ts';
 import type { Stored } from './api.ts';
@@ -93,7 +93,7 @@ export function untilCluster<T>(
   return untilTold(`${name} ${what}`, watch, ({ object }) => look(object));
 }
 
-/** Waits until it says of this very spec that it is Ready and that nothing is left to do. */
+/** Waits until the status for the current generation is Ready and Settled. */
 export async function settled(trial: Trial, name: string): Promise<Stored<EtcdCluster>> {
   const cluster = await untilCluster(trial, name, 'to be settled', (seen) =>
     isSettled(seen) ? { is: seen } : { seen: describe(seen) },
@@ -102,7 +102,7 @@ export async function settled(trial: Trial, name: string): Promise<Stored<EtcdCl
   return cluster;
 }
 
-/** Waits until its plan has this reason, and says so of this very spec. */
+/** Waits until the plan for the current generation has this reason. */
 export async function planned(trial: Trial, name: string, reason: string): Promise<Stored<EtcdCluster>> {
   const cluster = await untilCluster(trial, name, `to have the plan ${reason}`, (seen) =>
     seen.status?.plan?.reason === reason && isCurrent(seen) ? { is: seen } : { seen: describe(seen) },
@@ -111,7 +111,7 @@ export async function planned(trial: Trial, name: string, reason: string): Promi
   return cluster;
 }
 
-/** Waits until its status no longer lists this member: what it said before the member was lost is over then, though its spec is the same. */
+/** Waits until the status no longer lists this member. That rules out a status from before its loss, which has the same generation. */
 export async function forgotten(trial: Trial, name: string, member: string): Promise<void> {
   await untilCluster(trial, name, `to forget ${member}`, (seen) => {
     const listed = seen.status?.members?.some((one) => one.name === member) ?? false;

@@ -5,12 +5,12 @@ export class DeadlineMissed extends Error {
   override readonly name = 'DeadlineMissed';
 }
 
-/** A write was lost, quorum was lost, an identity was reused, or a promise was broken before our eyes: never run again. */
+/** A write or quorum was lost, an identity was reused, or another guarantee was violated. The scenario is never retried. */
 export class PromiseBroken extends Error {
   override readonly name = 'PromiseBroken';
 }
 
-/** Throws PromiseBroken with these words unless it holds. */
+/** Throws `InvariantViolation` with this message unless the condition holds. */
 export function promise(holds: boolean, otherwise: string): asserts holds {
   if (!holds) throw new PromiseBroken(otherwise);
 }

@@ -140,7 +140,7 @@ export async function restoreSucceeds(trial: Trial, name: string): Promise<void>
   trial.tell(message);
 }
 
-/** Finds the processes of a container, so that a signal reaches them at the very moment. */
+/** Finds the processes of a container in advance, and returns a function that signals them without delay. */
 export function aimAt({ local, namespace }: Trial, name: string, container: string) {
   promise(local !== undefined, 'the nodes are not ours');
   return until(`${container} to run in ${name}`, async () => ({

@@ -9,7 +9,7 @@ import type { Trial } from './scenario.ts';
 
 const watchAgainMs = 1000;
 
-/** Starts watching; what was seen is judged at the end of the trial. */
+/** Starts watching; what was seen is checked at the end of the trial. */
 export function watchIdentities(trial: Trial): void {
   const identities = new Identities();
   const ended = new AbortController();
@@ -26,7 +26,7 @@ export class Identities {
   readonly reused: string[] = [];
   readonly #known = new Map<string, string>();
 
-  /** Remembers the first meaning of an identity and objects to any other. */
+  /** Remembers the first meaning of an identity, and notes any other in `reused`. */
   see(identity: string, meaning: string): void {
     const before = this.#known.get(identity) ?? meaning;
     this.#known.set(identity, before);

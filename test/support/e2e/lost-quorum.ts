@@ -33,7 +33,7 @@ export async function loseFollowers(trial: Trial, name: string, wish: Wish): Pro
 const isLeft = (loss: QuorumLossStatus | undefined, survivor: string): boolean =>
   loss?.lost.length === 2 && loss.survivors.some(({ name, lastIndex }) => name === survivor && lastIndex !== undefined);
 
-/** `done` waits for the end of the operation. */
+/** Creates a RecoverQuorum operation. The returned `done` waits for its end. */
 export async function recover(trial: Trial, clusterName: string, clusterID: string) {
   const { api, namespace } = trial;
   const name = `recover-${clusterID}`;

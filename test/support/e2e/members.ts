@@ -1,4 +1,4 @@
-// The members of a cluster as Kubernetes and etcd themselves tell of them, without the operator's word.
+// The members of a cluster as Kubernetes and etcd report them, without relying on the operator.
 import type { Claim, ConfigMap, Pod } from '../../../src/kube/objects.ts';
 import type { Stored } from './api.ts';
 import { DeadlineMissed, promise } from './failures.ts';
@@ -10,7 +10,7 @@ export type MemberPod = Stored<Pod>;
 
 export const label = (cluster: string) => `etcdoperator.dev/cluster=${cluster}`;
 
-/** Without those in which images are tried. */
+/** The Pods of the members, without image check Pods. */
 export function memberPods(trial: Trial, cluster: string): Promise<MemberPod[]> {
   return trial.api.list(pods, { namespace: trial.namespace, labels: `${label(cluster)},etcdoperator.dev/member` });
 }
@@ -69,7 +69,7 @@ export async function podsGone(trial: Trial, cluster: string, old: readonly Memb
   });
 }
 
-/** Its process is stopped: its Pod runs, its ports are open, and it says nothing. Resolves to how it goes on. */
+/** Sends SIGSTOP to etcd: its Pod runs and its ports are open, but it does not answer. Resolves to a function that resumes it. */
 export async function stopMember(trial: Trial, { metadata: { name } }: MemberPod): Promise<() => void> {
   const { local, namespace } = trial;
   promise(local !== undefined, 'the nodes are not ours');

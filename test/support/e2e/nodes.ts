@@ -1,4 +1,4 @@
-// Nodes in trouble: cordoned, drained, cut off, lost. Whatever a scenario does to one is undone when it ends.
+// Node faults: cordon, drain, network partition, loss. Whatever a scenario does to a node is undone when it ends.
 import type { Cluster } from '../../../tools/cluster/cluster.ts';
 import { promise } from './failures.ts';
 import { nodes } from './kinds.ts';
@@ -6,7 +6,7 @@ import { workingNode } from './operator.ts';
 import type { Trial } from './scenario.ts';
 import { until } from './wait.ts';
 
-/** DNS, the provisioner of volumes and the way in are here, so nothing happens to it but cordons and drains. */
+/** Runs DNS, the volume provisioner and the entry point from the host, so it is only ever cordoned or drained. */
 export const steadyNode = 'node1';
 const drainSeconds = 600;
 /** Members and the operator. What else there is in a cluster has no second replica here, so its drain would prove nothing. */
@@ -41,7 +41,7 @@ export async function drain(trial: Trial, node: string, which: readonly string[]
   trial.tell(`drained ${node} in ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
 }
 
-/** It runs on but reaches nobody; resolves to how its cable is put back. */
+/** Cuts a running node off the network. Resolves to a function that reconnects it. */
 export async function cut(trial: Trial, node: string): Promise<() => Promise<void>> {
   const local = localOf(trial);
   const join = () => local.joinNode(node);

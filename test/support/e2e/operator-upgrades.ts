@@ -37,13 +37,13 @@ export async function observedAgain(trial: Trial, clusters: readonly string[]): 
   }
 }
 
-/** By what a failure calls them. The values stay out of failures, because some are private keys. */
+/** Values to compare, by the name shown in a failure. The values stay out of failures, because some are private keys. */
 export type Facts = ReadonlyMap<string, string>;
 
 export const changed = (before: Facts, after: Facts): string =>
   [...before.keys()].filter((name) => after.get(name) !== before.get(name)).join(', ');
 
-/** Another Pod, or another start of a container, changes them. */
+/** A value for each member that changes when its Pod is recreated or a container restarts. */
 export async function startsOf(trial: Trial, clusters: readonly string[]): Promise<Facts> {
   const members = await Promise.all(clusters.map((name) => memberPods(trial, name)));
   return new Map(
@@ -57,7 +57,7 @@ export async function startsOf(trial: Trial, clusters: readonly string[]): Promi
 /** What the changelog says of a version whose Pods differ from those of an earlier release. */
 const announcement = 'All members restart once';
 
-/** Compares two results of `startsOf`. Members are allowed to restart only if the changelog announces it. */
+/** Compares two results of `restartFingerprints`. Members are allowed to restart only if the changelog announces it. */
 export async function noneRestarted(before: Facts, after: Facts): Promise<void> {
   const restarted = changed(before, after);
   const [, unreleased = ''] = (await readFile(join(checkout, 'CHANGELOG.md'), 'utf8')).split(/^## /m);

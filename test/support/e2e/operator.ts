@@ -1,4 +1,4 @@
-// The operator as something that can be killed: without a word, at any moment, and back by its Deployment.
+// Installs, kills, freezes and queries the operator. Its Deployment brings killed replicas back.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Lease } from '../../../src/kube/objects.ts';
@@ -84,8 +84,8 @@ export async function workingNode(trial: Trial): Promise<string> {
 }
 
 /**
- * The process that works on the trial, to be stopped for as long as wanted, as a machine that swaps or a hypervisor that pauses would: it doesn't
- * know. Found beforehand, so that it is stopped at the very moment.
+ * Returns `freeze` and `thaw` for the replica that owns the namespace, to mimic swapping or a paused VM. The process is found in advance, so that it
+ * stops without delay.
  */
 export async function aimAtWorker(trial: Trial): Promise<{ name: string; freeze(): void; thaw(): void }> {
   const { local } = trial;

@@ -11,7 +11,7 @@ const always = 2;
 const enoughIdle = 0.25;
 const measuredMs = 5000;
 
-/** One turn after another, each as soon as there is room or hardly anything else runs. */
+/** Grants slots in order, each as soon as the CPUs have idle time or fewer than `minConcurrency` are taken. */
 export function pace(hasRoom: () => Promise<boolean> = hasIdleTime): Turn {
   const running = new Set<Disposable>();
   let last: Promise<unknown> = Promise.resolve();

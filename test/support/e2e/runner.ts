@@ -1,13 +1,13 @@
-// Runs scenarios in their lanes and judges each run. What a run is made of (namespace, diagnostics) is handed in, so that the rules here
-// are tested without a cluster.
+// Runs scenarios by isolation group, and decides the verdict of each. The attempt itself (namespace, diagnostics) is injected, so that this logic is tested
+// without a cluster.
 import { DeadlineMissed, PromiseBroken } from './failures.ts';
 import type { Turn } from './pace.ts';
 import type { Lane, Scenario } from './scenario.ts';
 
-/** How many scenarios of a lane can run at the same time on one cluster, whose lanes run one after another. */
+/** How many scenarios of a group run at the same time on one cluster. The groups run one after another. */
 const atOnce: Readonly<Record<Lane, number>> = { calm: 3, operator: 1, nodes: 1 };
 
-/** Scenarios that trouble nodes or the operator wait much and work little. */
+/** Scenarios that disrupt nodes or the operator wait much and work little. */
 export const calmFirst: readonly Lane[] = ['calm', 'operator', 'nodes'];
 export const troubleFirst: readonly Lane[] = ['operator', 'nodes', 'calm'];
 
@@ -40,7 +40,7 @@ export interface Run {
   readonly tell: (verdict: Verdict) => void;
 }
 
-/** Takes what waits until nothing is left. One verdict for each that it took, also for those that could not start because their lane had stopped. */
+/** Takes what waits until nothing is left. One verdict for each that it took, also for those that could not start because their group had stopped. */
 export async function runScenarios({ waiting, order, turn, attempt, tell }: Run): Promise<Verdict[]> {
   const verdicts: Verdict[] = [];
   let stopped: string | undefined;
@@ -103,7 +103,7 @@ function wordsOf({ error, diagnostics, left }: Outcome): string {
   ].join('\n');
 }
 
-/** Of what went wrong in a run and in its final checks, the one that decides: a broken promise weighs more than a missed deadline. */
+/** The error that decides the verdict: an invariant violation outranks a missed deadline. */
 export function weightiest(errors: readonly unknown[]): unknown {
   return errors.find((error) => error instanceof PromiseBroken) ?? errors[0];
 }

@@ -22,7 +22,7 @@ export interface Scenario {
   /** Besides the programs that every scenario needs. */
   readonly builds?: readonly BuildName[];
   readonly lane: Lane;
-  /** Plays its faults on processes of the nodes, whatever its lane, so it needs a cluster of our own. */
+  /** Plays its faults on processes of the nodes, whatever its group, so it needs a cluster of our own. */
   readonly onlyLocal?: true;
   /** Builds what only this scenario needs, before anything waits with a deadline. */
   readonly prepare?: (report: (line: string) => void) => Promise<unknown>;
@@ -43,7 +43,7 @@ export interface Ground {
 /** One run of one scenario: a namespace of its own, gone with everything in it when the run ends. */
 export interface Trial extends Ground {
   readonly namespace: string;
-  /** Tells the user what goes on. */
+  /** Prints a progress line. */
   tell(words: string): void;
   /** A check that must hold at the end of every run, also of one that missed a deadline. Checks run last in, first out. */
   atEnd(check: () => Promise<void>): void;

@@ -12,7 +12,7 @@ export interface Walk {
   readonly wish?: Wish;
 }
 
-/** Makes a cluster and takes it through the sizes, each of which has to come to rest and be whole. */
+/** Creates a cluster and scales it through the sizes. At each, it must settle with all members. */
 export async function walk(trial: Trial, name: string, { sizes, wish }: Walk): Promise<void> {
   const [first, ...others] = sizes;
   const { writer } = await underWriter(trial, name, { ...wish, size: first });

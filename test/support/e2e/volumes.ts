@@ -14,7 +14,7 @@ export async function loseClaim(trial: Trial, { metadata: { name } }: MemberPod)
   trial.tell(`deleted the claim and the Pod of ${name}`);
 }
 
-/** The volume is gone with what was on it, and the Pod; the claim is still there. Elsewhere than on our own nodes a disk would be left that nobody knows of: there the claim goes. */
+/** Destroys the volume and deletes the Pod, but keeps the PVC. On a cluster that is not local this would orphan a disk, so the PVC is deleted instead. */
 export async function loseVolume(trial: Trial, pod: MemberPod): Promise<void> {
   const { api, namespace, local } = trial;
   if (local === undefined) return loseClaim(trial, pod);

@@ -1,19 +1,19 @@
-// Waiting for a state, and watching that one stays: both look again and again, and tell what they last saw.
+// Waits for a state, or checks that one holds. Both poll, and report what they last saw.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadlineMissed, PromiseBroken } from './failures.ts';
 
-/** Far beyond what any machine needs: how slow it is fails no test, only what never comes. */
+/** Far more than any machine needs: slowness fails no test, only a state that never comes. */
 export const patienceSeconds = 600;
-/** Many waits at once are much for an API server that shares two cores with all else. */
+/** Not shorter: many concurrent waits strain an API server that shares two cores with everything else. */
 const lookAgainMs = 400;
 
-/** Where what is wrong may last for a moment only. */
+/** For violations that may last only a moment. */
 const lookCloselyMs = 200;
 
 /** One observation: either the state has come, with what the caller wants to know of it, or what is seen instead. */
 export type Observation<T> = { readonly is: T } | { readonly seen: string };
 
-/** Resolves when the state has come. An observation that throws is one that saw its error; a broken promise ends the wait. */
+/** Polls until the state is reached. An error of `look` counts as what was seen; an invariant violation ends the wait. */
 export async function until<T>(
   what: string,
   look: () => Promise<Observation<T>>,
@@ -28,7 +28,7 @@ export async function until<T>(
   }
 }
 
-/** The same, of what tells its changes by itself: `watch` is begun again whenever it ends. */
+/** Like `until`, but driven by watch events. `watch` is restarted whenever it ends. */
 export async function untilTold<T, E>(
   what: string,
   watch: (signal: AbortSignal) => AsyncIterable<E>,
@@ -51,7 +51,7 @@ export async function untilTold<T, E>(
   throw missed(what, seconds, sight);
 }
 
-/** Looks for this long, and fails at the first observation that sees something else than `is`. */
+/** Polls for this long, and fails at the first observation that is not `is`. */
 export async function stays(what: string, seconds: number, look: () => Promise<Observation<unknown>>): Promise<void> {
   const end = Date.now() + seconds * 1000;
   while (Date.now() < end) {
@@ -61,7 +61,7 @@ export async function stays(what: string, seconds: number, look: () => Promise<O
   }
 }
 
-/** Looks for as long as the work takes, and fails at the first observation that sees something else than `is`. An observation that throws saw nothing. */
+/** Polls while the work runs, and fails at the first observation that is not `is`. One that throws is ignored. */
 export async function throughout<T>(
   what: string,
   work: Promise<T>,

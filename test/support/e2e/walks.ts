@@ -1,4 +1,4 @@
-// Walks from version to version: a cluster that is made at one, and that arrives at another.
+// Upgrades and downgrades: a cluster is created at one version, and arrives at another.
 import { versions } from '../../../tools/build/catalog.mjs';
 import { checkMembers } from './check.ts';
 import { applyCluster, settled, untilCluster, type Wish } from './etcdcluster.ts';
@@ -8,7 +8,7 @@ import type { Trial } from './scenario.ts';
 
 export const { '3.4': v34, '3.5': v35, '3.6': v36, '3.7': v37 } = versions.etcd;
 
-/** One edit, and all that it takes; the Pods stay what they are. */
+/** Edits the version once and waits for the whole change. With more than one member, no Pod may be recreated. */
 export async function go(trial: Trial, name: string, { size, version }: Size): Promise<void> {
   const before = uidsOf(await memberPods(trial, name));
   const startedAt = performance.now();

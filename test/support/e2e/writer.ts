@@ -1,4 +1,4 @@
-// The recording writer in a Pod beside the members: started, asked how far it is, and made to prove that nothing was lost.
+// A client in a Pod beside the members that records its writes. Starts it, reads its progress, and verifies that no write was lost.
 import type { Pod } from '../../../src/kube/objects.ts';
 import { getCluster } from './etcdcluster.ts';
 import { DeadlineMissed, promise, PromiseBroken } from './failures.ts';
@@ -45,7 +45,7 @@ export interface Writer {
   giveUp(): Promise<readonly TimedWrite[]>;
   /** Waits until this many more writes were acknowledged. */
   writes(count: number): Promise<void>;
-  /** Ends the writing and proves that each acknowledged write is there, at every member that has an address: this many must answer. */
+  /** Ends the writing and verifies that each acknowledged write is there, at every member that has an address: this many must answer. */
   verify(members: number): Promise<Verdict>;
 }
 
@@ -68,7 +68,7 @@ export interface WriterOptions {
   readonly members?: () => Promise<readonly string[]>;
 }
 
-/** Far beyond what an election and new connections take on any machine. What is shorter is told, and judged by the benchmark only. */
+/** Far beyond what an election and new connections take on any machine. What is shorter is logged, and evaluated by the benchmark only. */
 const quorumIsLostMs = 60_000;
 
 export function neverInterrupted({ longestGap: { ms, from } }: Progress): void {

@@ -88,7 +88,7 @@ export async function startCrdGround(): Promise<CrdGround> {
   };
 }
 
-/** The sentences of a refusal, without the value that the server puts before each, nor its own words of a time zone. */
+/** The validation messages of a refusal, without the server's prefixes: the invalid value, and its own text about a time zone. */
 export function told(answer: Answer): string[] {
   // A negative size also offends the scale subresource, in words of its own.
   const own = answer.causes.filter((cause) => !cause.includes('should be a non-negative integer'));

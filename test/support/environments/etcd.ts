@@ -1,4 +1,4 @@
-// What the contract suite stands on: places where an etcd can be started, stopped, frozen and wiped, with a real etcd or the fake behind.
+// The test environment of the etcd contract suite: members that can be started, stopped, frozen and wiped, backed by real etcd or the fake.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, open, rm } from 'node:fs/promises';
@@ -22,7 +22,7 @@ import { FakeEtcd } from '../fakes/etcd.ts';
 import { FakeDisk } from '../fakes/raft.ts';
 import { freeze, pidOf } from './freeze.ts';
 
-/** An address of its own, and a disk. */
+/** Where one member runs: an address of its own, and a disk. */
 export interface Place {
   readonly name: string;
   readonly host: string;
@@ -36,17 +36,17 @@ export interface Ground {
   readonly etcd: Etcd;
   readonly version: string;
   place(name: string): Place;
-  /** `version`: another one than that of the ground, of those in tools/versions.json. */
+  /** `version`: another one than that of the test environment, of those in tools/versions.json. */
   start(place: Place, ticket: Ticket, options?: Partial<EtcdOptions>, version?: string): void;
-  /** At once, as by a power cut. */
+  /** Kills the member at once, as a power cut would. */
   stop(place: Place): Promise<void>;
-  /** As by its kubelet: it writes what it has in hand first. */
+  /** Stops the member gracefully, as its kubelet would: it flushes its data first. */
   quit(place: Place): Promise<void>;
   /** Resolves once it answers nothing any more. */
   freeze(place: Place): Promise<void>;
   thaw(place: Place): void;
   wipe(place: Place): Promise<void>;
-  /** The last words of a process that ended by itself with an error; undefined while it runs. */
+  /** The last output of a process that exited by itself with an error. Undefined while it runs. */
   ended(place: Place): string | undefined;
   /** The last of what it wrote to its log. */
   said(place: Place): string;
@@ -57,7 +57,7 @@ export interface Ground {
   damage(place: Place, key: string): Promise<void>;
   /** Writes until its quota is used up: to one key again and again, or to others each time. */
   fill(place: Place, keys?: 'one key' | 'many keys'): Promise<void>;
-  /** A moment passes. */
+  /** Lets a moment pass. */
   pass(): Promise<void>;
   close(): Promise<void>;
 }

@@ -32,7 +32,7 @@ export interface Change {
   readonly next?: 'reset' | 'end' | 'silence';
 }
 
-/** With `lostAnswer`, the store does what it is asked, and then the connection breaks. The other words and an Answer keep the request from it. */
+/** With `lostAnswer`, the store executes the request, and then the connection breaks. The other strings and a `CannedResponse` keep the request from it. */
 export type Fault = 'reset' | 'silence' | 'lostAnswer' | Answer | Change;
 export type Faults = (seen: Seen) => Fault | undefined;
 export type Matches = (seen: Seen) => boolean;
@@ -61,7 +61,7 @@ export class FaultyProxy {
     });
   }
 
-  /** As it was at its start. */
+  /** Removes the fault, and clears the recorded requests and connections. */
   mend(): void {
     this.fault = () => undefined;
     this.seen.length = 0;

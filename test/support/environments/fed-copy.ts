@@ -45,7 +45,7 @@ export async function snapshotOf(at: Endpoint): Promise<Buffer> {
 
 export const peerName = 'peer.example';
 
-/** A CA, and what it issues. */
+/** Creates a CA, and returns a function that issues certificates from it. */
 export async function authority(name: string) {
   const lifetime = { startsAt: Date.now() - 60_000, endsAt: Date.now() + 3_600_000 };
   const pair = await issueAuthority(name, lifetime);
@@ -75,7 +75,7 @@ interface Shape {
 
 export type FedCopy = Awaited<ReturnType<typeof fedCopy>>;
 
-/** The members run. Disposing of the copy kills them. */
+/** Restores and starts the members. Disposing of the result kills them. */
 export async function fedCopy(ground: RealGround, minor: Minor, { name, size, snapshot, issue }: Shape) {
   const scheme = issue === undefined ? 'http:' : 'https:';
   const { host } = ground.place('feeder');

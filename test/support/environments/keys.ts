@@ -16,7 +16,7 @@ function ofHistory({ task: { cluster, earlierIDs, destination } }: Recording) {
   return { cluster, earlierIDs, destination, askedTime: new Date().toISOString(), delayMs: 0 };
 }
 
-/** `revision`: of the moment. */
+/** A RestoreKeys task for this prefix, with `revision` as the recovery target. */
 export const keysTask = (recording: Recording, prefix: string, revision: bigint): RestoreKeysTask => ({
   kind: 'RestoreKeys',
   ...ofHistory(recording),

@@ -1,4 +1,4 @@
-// The applications in a move without Kubernetes, and the Service that they know.
+// The applications in a live migration without Kubernetes, and a stand-in for their Service.
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -6,7 +6,7 @@ import type { Place } from './etcd.ts';
 import { base64, gateway } from './gateway.ts';
 import type { Move } from './moving.ts';
 
-/** Writes to the source and to the copy all the time, and records what each has acknowledged. So it also is the client that nobody has moved. */
+/** Writes to the source and to the standby all the time, and records what each acknowledged. So it also plays a client that was never moved. */
 export class Writers implements AsyncDisposable {
   readonly acknowledged = { sources: new Set<string>(), members: new Set<string>() };
   readonly #move: Move;

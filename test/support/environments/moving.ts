@@ -1,4 +1,4 @@
-// A move without Kubernetes: a real source, the feeder as a process, and real members. The test is the operator.
+// A live migration without Kubernetes: a real source, the feeder as a process, and real members. The test plays the operator.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
@@ -25,7 +25,7 @@ export interface Shape {
   /** The minors. */
   readonly from: Minor;
   readonly to?: Minor;
-  /** Members of the source, and of the copy. Default: one each. */
+  /** Members of the source, and of the standby. Default: one each. */
   readonly sizes?: readonly [number, number];
   readonly sourceOptions?: Partial<EtcdOptions>;
   readonly copyOptions?: Partial<EtcdOptions>;
@@ -49,9 +49,9 @@ export class Move implements AsyncDisposable {
   sources: readonly Place[] = [];
   members: readonly Place[] = [];
   copy: FedCopy = { base: '', origin: { clusterID: '', revision: '', term: '' }, members: [], votes: [] };
-  /** Of the copy. */
+  /** Of the standby. */
   clusterID = '';
-  /** For the next feeder. */
+  /** How the next feeder connects to the source. */
   given: FeedTask['source'] = { urls: [] };
   clientNames: readonly string[] = [];
   /** What starts the agent. */
@@ -158,7 +158,7 @@ export class Move implements AsyncDisposable {
     ));
   }
 
-  /** Until it neither throws nor gives false. */
+  /** Retries until it neither throws nor returns false. */
   until<T>(works: () => Promise<T | false> | T | false): Promise<T> {
     return eventually(this.ground, works).catch((error: unknown) => {
       throw new Error(`${String(error)}. The feeder says ${JSON.stringify(this.#last)}`);
@@ -220,14 +220,14 @@ export class Move implements AsyncDisposable {
     await finishRestore({ kind: 'Finish', ...volume, auth: 'Keep' });
   }
 
-  /** From the first feeder to a copy that has all. */
+  /** Starts the feeder, restores the members, and waits until the standby has caught up. */
   async begin(): Promise<void> {
     await this.startFeeder();
     await this.restore(await this.takeBase());
     await this.follow();
   }
 
-  /** Resolves when the copy has all writes so far, and was compared. */
+  /** Resolves when the standby has all writes so far, and was compared. */
   async follow(): Promise<FeederState> {
     await this.order({ kind: 'Follow', copy: this.copy });
     const now = Date.now();
@@ -260,7 +260,7 @@ export class Move implements AsyncDisposable {
     return this.reach('TakenBack', { kind: 'TakeBack', ...this.of(operation) });
   }
 
-  /** As root. */
+  /** Calls the JSON gateway as root, by default at the source. */
   async ask(path: string, body: object = {}, at = this.source) {
     const password = this.rootPassword;
     const { token = '' } =

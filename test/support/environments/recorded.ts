@@ -74,7 +74,7 @@ export class Recorded {
     await this.segment();
   }
 
-  /** Only into the history. */
+  /** Adds an entry to the history only, not to etcd. */
   note(content: Content): void {
     if (content.kind === 'Transaction') this.revision += 1n;
     this.#entries.push({ ...content, revision: this.revision, time: at(this.second) });
@@ -100,7 +100,7 @@ export class Recorded {
     this.note({ kind: 'Compaction', limit });
   }
 
-  /** `error`: is added to the true hash. */
+  /** Adds the member's hash to the history. `error` is added to the true hash. */
   async hash(error = 0): Promise<void> {
     const { hash, revision, compactRevision } = await this.#ground.etcd.hashKV(this.place, this.revision);
     const compacted = compactRevision < 0n ? 0n : compactRevision;

@@ -1,4 +1,4 @@
-// A real etcd with a recorder beside it, real snapshots as bases, and copies that real etcd makes of both.
+// A real etcd with a recorder beside it, real snapshots as bases, and replays of both by real etcd.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -122,7 +122,7 @@ export class Recording implements AsyncDisposable {
     await this.#stop?.();
   }
 
-  /** Until it neither throws nor gives false. */
+  /** Retries until it neither throws nor returns false. */
   async until(works: () => unknown): Promise<void> {
     for (const end = Date.now() + 45_000; ; await this.ground.pass()) {
       try {
@@ -134,7 +134,7 @@ export class Recording implements AsyncDisposable {
     }
   }
 
-  /** The store has all writes so far, and the history reaches them. */
+  /** Waits until the store has all writes so far, and the history reaches them. */
   async stored(): Promise<void> {
     const now = Date.now();
     await this.until(() => Date.parse(this.state?.completeTime ?? '') > now);
@@ -179,7 +179,7 @@ export class Recording implements AsyncDisposable {
     return stretchesOf(await this.shelf.listing());
   }
 
-  /** Behind the base of this moment. */
+  /** The base for this recovery target, and the entries after it. */
   async entries(moment: Moment = { target: 'Newest' }, identities = '') {
     const way = wayTo(await this.stretches(), moment);
     if (way.kind !== 'Way') throw new Error(`no way to this moment: ${way.kind}`);

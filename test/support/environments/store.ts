@@ -31,7 +31,7 @@ export interface StoreGround {
 
 export const bucket = 'snapshots';
 
-/** An outage is soon too long. A silence is not, because a busy machine makes real servers slow. */
+/** Gives up soon on an outage, but not on silence, because a busy machine makes real servers slow. */
 export const shortPatience: Patience = { outageMs: 1_000, silenceMs: 20_000, pauseMs: 50, stallMs: 60_000 };
 
 interface Opening {

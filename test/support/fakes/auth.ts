@@ -1,4 +1,4 @@
-// What etcd makes of authentication, for FakeEtcd: the log has each change, and a member has what its log says.
+// Authentication in FakeEtcd: the log has each change, and a member's users and roles follow from its log.
 import { isOnlyNamed, type AuthEntry, type AuthNames, type SeededPassword } from '../../../src/etcd/auth.ts';
 import { seededPassword } from '../../../src/etcd/seeded-password.ts';
 import { same } from '../../../src/values/same.ts';

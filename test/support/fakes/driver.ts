@@ -1,8 +1,8 @@
-// The driver of the volumes, and the part of a kubelet that grows file systems: what becomes of a claim that asks for more than it has.
+// A fake CSI driver, with the file system resize of a kubelet: it handles PVCs that request more than their capacity.
 import { claims, pods, volumes, type Claim, type KubeObject } from '../../../src/kube/objects.ts';
 import type { Other } from './kube.ts';
 
-/** `NewPod`: the file system grows only when it is mounted anew. `Never`: nothing is done, nor told. Or it is not done, and told in these words. */
+/** `NewPod`: the file system grows only when remounted. `Never`: nothing happens, and nothing is reported. An object: it fails with this error. */
 export type Manner = 'Online' | 'NewPod' | 'Never' | { readonly error: string; readonly infeasible?: true };
 
 export class FakeDriver {

@@ -114,7 +114,7 @@ function join(options: StartOptions, listed: Listed, peer: Running | undefined):
   return { identity, joined: members };
 }
 
-/** What etcd would not notice, and a cluster would lose writes by. */
+/** Unsafe starts that etcd would not notice, and by which a cluster would lose writes. */
 function dangers(options: StartOptions, identity: Identity, raft: FakeRaft): string[] {
   const who = `${identity.name} (${identity.memberID.toString(16)})`;
   const found: string[] = [];
