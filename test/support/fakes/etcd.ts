@@ -65,7 +65,7 @@ export class FakeEtcd implements Etcd {
     this.#settleTicks = settleTicks;
   }
 
-  /** Another that has come as far, and goes on by itself. */
+  /** An independent copy in the same state. */
   fork(copyDisk: CopyDisk): FakeEtcd {
     const fork = new FakeEtcd({ settleTicks: this.#settleTicks });
     fork.violations = [...this.violations];
@@ -112,19 +112,19 @@ export class FakeEtcd implements Etcd {
     for (const run of this.#raft.running.values()) if (run.disk === disk) run.diskKeepsIt = false;
   }
 
-  /** Nothing gets to this host or from it, without a word: a lost node, or a process that hangs. */
+  /** Silently drops all traffic to and from this host: a lost node, or a process that hangs. */
   readonly cutOff = (host: string): void => void this.#raft.cut.add(host);
   readonly reconnect = (host: string): void => void this.#raft.cut.delete(host);
 
-  /** From clients only, the operator being one: by a NetworkPolicy, say. */
+  /** Blocks only clients, including the operator, as a NetworkPolicy might. Peers still reach the host. */
   readonly hide = (host: string): void => void this.#hidden.add(host);
 
-  /** It answers this membership list from now on: another one than it holds. */
+  /** From now on the member answers with this membership list instead of its real one. */
   lie(host: string, members: readonly Member[]): void {
     this.#lies.set(host, members);
   }
 
-  /** How it is, whoever can see it: names of voters by the list of the leader, and the hosts of those connected to it that clients reach. */
+  /** The actual state, whoever can see it: the voters in the leader's list, and the hosts of those that are connected to it and reachable by clients. */
   truth(): { readonly leads: boolean; readonly voters: readonly string[]; readonly serving: readonly string[] } {
     const leader = [...this.#raft.running.values()].find((run) => run.leads);
     if (leader === undefined) return { leads: false, voters: [], serving: [] };
@@ -140,7 +140,7 @@ export class FakeEtcd implements Etcd {
 
   readonly missAnnouncements = (ticks: number): void => void (this.#raft.announcementTicks = ticks);
 
-  /** The member on this host stays so many entries behind the leader; zero lets it catch up. */
+  /** The member on this host lags the leader by this many entries. Zero lets it catch up. */
   holdBack(host: string, entries: number): void {
     this.#raft.lag.set(host, entries);
   }
@@ -153,11 +153,11 @@ export class FakeEtcd implements Etcd {
     }
   }
 
-  /** In the cluster whose member runs on this host. */
+  /** Raises an alarm in the cluster whose member runs on this host. */
   readonly raiseAlarm = (host: string, alarm: Alarm): void =>
     this.space.raise(this.#process({ host, serverName: host }), alarm);
 
-  /** The databases of this member and of those with it have this much data. */
+  /** Sets the amount of data in the databases of this member and of those connected to it. */
   fill(host: string, data: Data): void {
     this.space.put(this.#raft.connected(this.#process({ host, serverName: host })), data);
   }

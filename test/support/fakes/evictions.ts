@@ -10,7 +10,7 @@ export interface Counted {
 
 type Status = Required<Pick<NonNullable<Budget['status']>, keyof typeof unseen>>;
 
-/** What the budget says once this Pod is let go; undefined: nothing is counted. Throws where it may not go. */
+/** The budget's status after this Pod is evicted, or undefined if the eviction does not count. Throws if it is refused. */
 export function evicted(budgets: readonly Budget[], pod: Pod): Counted | undefined {
   const [budget, second] = budgets.filter((each) => isOver(each, pod));
   if (second !== undefined) throw refuse('Invalid', 'This pod has more than one PodDisruptionBudget');
@@ -36,7 +36,7 @@ function whyHeld({ metadata }: Budget, status: Status): string | undefined {
 
 const nameOf = ({ metadata }: Budget | Pod): string => metadata?.name ?? '';
 
-/** How many of the Pods may go, as the disruption controller counts them soon after each change. Of the Pods that were to end it forgets those that do. */
+/** The status that the disruption controller computes soon after each change. It drops Pods from `disruptedPods` once they are being deleted. */
 export function counted(budget: Budget, pods: readonly Pod[]) {
   const over = pods.filter((pod) => isOver(budget, pod));
   const staying = over.filter(({ metadata }) => metadata?.deletionTimestamp === undefined);
@@ -51,7 +51,7 @@ export function counted(budget: Budget, pods: readonly Pod[]) {
   return { ...counts, disruptedPods };
 }
 
-/** Until the controller has come round to it. */
+/** The status of a budget that the disruption controller has not processed yet. */
 const unseen = {
   observedGeneration: 0,
   currentHealthy: 0,

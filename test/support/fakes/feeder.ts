@@ -1,4 +1,4 @@
-// The feeders of a copy and their source, for the tests of the whole loop. Each Pod of a feeder is a process that knows nothing at first.
+// The feeders of a standby and their source, for the tests of the whole loop. Each feeder Pod is a process that starts without state.
 import type { FeederAt, Feeders } from '../../../src/agent/protocol/ask-feeder.ts';
 import type {
   AddressedOrder,
@@ -55,7 +55,7 @@ export class FakeFeeders implements Feeders {
   #processes = new Map<string, Process>();
   readonly #ground: Ground;
 
-  /** With `earlier`: has come as far as the feeders there. */
+  /** With `earlier`: starts in the state of the feeders there. */
   constructor(ground: Ground, earlier?: Ground) {
     this.#ground = ground;
     this.switch = new FakeSwitch(ground, earlier?.feeders.switch);
@@ -65,7 +65,7 @@ export class FakeFeeders implements Feeders {
     this.#processes = new Map(from.#processes);
   }
 
-  /** Each feeder that feeds a copy now stops. */
+  /** Halts each feeder that is replicating now. */
   halt(cause: NonNullable<FeederState['halt']>['cause']): void {
     for (const [uid, process] of this.#processes)
       this.#processes.set(uid, { ...process, halt: { cause, message: 'The source has compacted revision 101.' } });

@@ -1,4 +1,4 @@
-// The field arithmetic of the fake apiserver: merge patch, and server-side apply with ownership by path. Pure; knows no kinds.
+// Field merging for the fake apiserver: merge patch, and server-side apply with ownership by path. Pure; knows no kinds.
 
 export type Json = null | boolean | number | string | Json[] | JsonObject;
 
@@ -25,7 +25,7 @@ function copyOf(value: unknown): unknown {
   return copy;
 }
 
-/** Nobody may change it any more, so that everybody may be given the very same. Takes JSON only. */
+/** Freezes a value deeply, so that all readers can share it. Takes JSON only. */
 export function frozen(value: unknown): ReturnType<typeof JSON.parse>;
 
 export function frozen(value: unknown): unknown {
@@ -35,7 +35,7 @@ export function frozen(value: unknown): unknown {
   return freeze(value);
 }
 
-/** The same whatever the order of the fields; one that is undefined is as good as absent. */
+/** Deep equality that ignores the order of fields. An undefined field counts as absent. */
 export function same(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (isArray(a)) return isArray(b) && a.length === b.length && a.every((each, i) => same(each, b[i]));
@@ -132,7 +132,7 @@ function entriesOf(object: JsonObject): [string, Json][] {
   );
 }
 
-/** Who applies another value takes the field over. */
+/** Whether the field still has the value from the POST. Applying another value takes the field over. */
 function isAsMade(live: Json, made: Json | undefined, path: readonly string[]): boolean {
   const value = valueAt(made, path, '');
   return value !== undefined && same(value, valueAt(live, path, ''));
@@ -149,7 +149,7 @@ function valueAt(value: Json | undefined, [head, ...rest]: readonly string[], fi
   return isObject(value) ? valueAt(value[head], rest, head) : undefined;
 }
 
-/** Undefined when nothing is left of it. */
+/** Removes the field at this path. Undefined when nothing is left. */
 function without(value: Json | undefined, path: readonly string[], field: string): Json | undefined {
   const [head, ...rest] = path;
   if (head === undefined || value === undefined) return undefined;

@@ -35,7 +35,7 @@ export class FakeHistory {
     return written;
   }
 
-  /** Tells what has happened since `resourceVersion` and then everything that happens, until the answer is called. */
+  /** Sends the events since `resourceVersion`, and then each new one, until the returned function is called. */
   watch(kind: AnyKind, scope: Scope, resourceVersion: string, tell: (signal: Signal) => void): () => void {
     const since = Number(resourceVersion);
     if (since < this.#oldest) throw new KubeError('Expired', `watch ${kind.kind}: too old resource version: ${since}`);
@@ -47,7 +47,7 @@ export class FakeHistory {
     return () => void this.#watches.delete(watch);
   }
 
-  /** Without its watches. */
+  /** An independent copy, without the watches. */
   fork(): FakeHistory {
     const fork = new FakeHistory();
     fork.#version = this.#version;

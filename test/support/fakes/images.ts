@@ -4,7 +4,7 @@ import { labels } from '../../../src/crd/labels.ts';
 import { pods, type KubeObject, type Pod } from '../../../src/kube/objects.ts';
 import type { Other } from './kube.ts';
 
-/** What an image is, or why no container comes of it. */
+/** The version that an image reports, or why its container cannot start. */
 export type ImageIs = { readonly says: string } | { readonly reason: string; readonly message: string };
 
 export const isImagePod = ({ metadata }: Pod): boolean => metadata?.labels?.[labels.imagesFor] !== undefined;

@@ -47,7 +47,7 @@ export interface FakeKubeOptions extends ServerOptions {
   readonly afterWrite?: (write: Write) => void;
 }
 
-/** What the others can do beyond Kube. */
+/** The client of everybody but the operator. It can do more than `Kube`. */
 export interface Other extends Kube {
   /** As the kubelet at the end of a Pod: it is gone at once. */
   remove<T extends KubeObject>(kind: Kind<T>, at: Name): void;
@@ -81,7 +81,7 @@ export class FakeKube implements Kube {
     return new FakeKube(options, this.#server);
   }
 
-  /** On a server of its own that has come as far. */
+  /** An independent copy, on a server of its own in the same state. */
   fork(options: FakeKubeOptions): FakeKube {
     const fork = new FakeKube(options, this.#server.fork(options));
     fork.#failures.push(...this.#failures);
@@ -126,7 +126,7 @@ export class FakeKube implements Kube {
     this.#server.history.compact();
   }
 
-  /** The garbage collector does nothing, as when it is behind. */
+  /** Pauses the garbage collector, as if it lagged. */
   holdCollector(): void {
     this.#server.holdCollector();
   }

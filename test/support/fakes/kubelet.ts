@@ -1,5 +1,5 @@
-// The scheduler, the volumes and the kubelets over FakeKube and FakeEtcd: what the cluster does of itself between two observations of the operator.
-// One sync() takes every Pod one notch further. It is stricter than a real kubelet: a held container is looked at again only when touched.
+// A fake scheduler, volume binder and kubelets over FakeKube and FakeEtcd: what Kubernetes does between two observations of the operator. One sync() takes
+// every Pod one step further. It is stricter than a real kubelet: a container that waits for its ticket is retried only when its Pod is touched.
 import type { Reached } from '../../../src/agent/protocol/replay-task.ts';
 import { ticketName } from '../../../src/controllers/cluster/desired/names.ts';
 import { annotations } from '../../../src/crd/labels.ts';
@@ -25,7 +25,7 @@ import { withResources, type Resizing } from './resize.ts';
 import { isRestorePod, restoreTo } from './restore.ts';
 import { backOff, ended, statusOf, type Ended, type Sandbox } from './sandbox.ts';
 
-/** What keeps a Pod from getting on: in its scheduler's words it gets no node, in its kubelet's its container is not started. */
+/** Why a Pod does not start: the scheduler's message if it gets no node, or the kubelet's if its container does not start. */
 export type Hindrance = { readonly unschedulable: string } | { readonly reason: string; readonly message: string };
 
 export class FakeKubelet {
@@ -63,7 +63,7 @@ export class FakeKubelet {
     this.images = new FakeImages(kube);
   }
 
-  /** Another that has come as far, and goes on by itself. */
+  /** An independent copy in the same state. */
   fork(kube: Other, etcd: FakeEtcd, copyDisk: CopyDisk): FakeKubelet {
     const fork = new FakeKubelet(kube, etcd);
     fork.nodes = this.nodes;
@@ -95,24 +95,24 @@ export class FakeKubelet {
     for (const pod of found) await this.#syncPod(pod);
   }
 
-  /** Its image cannot be pulled, or its node has no room: it never gets as far as being held. */
+  /** Keeps a member's Pod from starting, even from waiting for its ticket: its image cannot be pulled, or no node has room. */
   break(member: string, why?: Hindrance): void {
     this.#broken.set(member, why);
   }
 
-  /** The same for whoever has no node yet; undefined: not any more. */
+  /** Like `break`, for every member that has no node yet. Undefined turns it off. */
   breakNew(why: Hindrance | undefined): void {
     this.#newcomers = why;
   }
 
-  /** Of those that are new, this one alone. */
+  /** Undoes `break` and `crash` for this member, and exempts it from `breakNew`. */
   mend(member: string): void {
     this.#broken.delete(member);
     this.#mended.add(member);
     this.#crashes.delete(member);
   }
 
-  /** Its etcd ends with these last words, and so does each that is started from now on. */
+  /** Kills the member's etcd. Each later start exits with this message and code. */
   crash(member: string, ended: Ended): void {
     this.#crashes.set(member, ended);
     this.kill(member);
@@ -123,7 +123,7 @@ export class FakeKubelet {
     this.#probesFail.add(member);
   }
 
-  /** Its machine is off: no word from its kubelet any more. */
+  /** Turns the machine off: its members are cut off, and its kubelet reports nothing any more. */
   async loseNode(name: string): Promise<void> {
     this.#lostNodes.add(name);
     for (const [member, node] of this.#places) if (node === name) this.#etcd.cutOff(this.addressOf(member));

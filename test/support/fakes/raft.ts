@@ -143,7 +143,7 @@ export class FakeRaft {
     this.#learnerTicks = learnerTicks;
   }
 
-  /** Another that has come as far, and goes on by itself. Logs never change, so both may have them. */
+  /** An independent copy in the same state. Logs never change, so both can share them. */
   fork(copyDisk: CopyDisk): FakeRaft {
     const fork = new FakeRaft(this.#learnerTicks);
     for (const [host, run] of this.running) fork.running.set(host, { ...run, disk: copyDisk(run.disk) });
@@ -301,7 +301,7 @@ export class FakeRaft {
   }
 }
 
-/** One stands for so many of real etcd, where it is snapshots that count. */
+/** How many entries of real etcd one fake entry stands for, when raft snapshots are counted. */
 export const entriesPerEntry = 250;
 
 function applyEntry(entry: Entry, members: Map<bigint, Member>, removed: Set<bigint>): void {

@@ -18,7 +18,7 @@ const withoutStatus = new Set(['ConfigMap', 'Secret', 'Lease', 'Event', 'Storage
 const withoutGeneration = new Set([...withoutStatus, 'Service', 'PersistentVolumeClaim', 'Node']);
 const claimProtection = 'kubernetes.io/pvc-protection';
 
-/** What the server makes of an object sent with POST, but for the identity. */
+/** The object that the server stores for a POST, before it gets its UID and timestamps. */
 export function born(kind: AnyKind, object: KubeObject): Item {
   const item: Item = { ...wire(object), apiVersion: kind.apiVersion, kind: kind.kind };
   item.metadata = wire(object.metadata ?? {});
@@ -55,7 +55,7 @@ export function refuseMetadata(kind: AnyKind, { name, generateName, namespace, r
   }
 }
 
-/** What is stored of `next` when it is written over `live`: each write reaches only its own half, and never the identity. */
+/** What is stored when `next` is written over `live`. A write changes either the status or the rest, and never the identity. */
 export function overwritten(kind: AnyKind, live: Item, next: Item, subresource: Subresource | undefined): Item {
   if (subresource !== undefined && withoutStatus.has(kind.kind)) throw refuse('NotFound', 'the kind has no status');
   const { status: _, metadata, ...others } = subresource === undefined ? next : live;
@@ -139,7 +139,7 @@ export type Propagation = 'Background' | 'Foreground' | 'Orphan';
 
 const ofPropagation = { Background: [], Foreground: ['foregroundDeletion'], Orphan: ['orphan'] } as const;
 
-/** The garbage collector takes off what the way of the deletion put on. */
+/** The finalizers after a DELETE with this propagation. The garbage collector removes the added ones. */
 export const finalizersFor = ({ finalizers = [] }: ObjectMeta, propagation: Propagation): string[] => [
   ...new Set([...finalizers, ...ofPropagation[propagation]]),
 ];

@@ -1,4 +1,4 @@
-// How the container of a member's Pod is, and what its kubelet tells of it.
+// The state of a member's container in the fake kubelet, and the Pod status that it reports.
 import type { V1ContainerStatus, V1PodCondition } from '@kubernetes/client-node';
 import { withoutUndefined } from '../../../src/values/without-undefined.ts';
 import type { Resources } from '../../../src/controllers/cluster/desired/amounts.ts';

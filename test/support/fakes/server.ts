@@ -1,5 +1,5 @@
 // An apiserver in memory, with the behaviour that the operator depends on and nothing else; test/contract holds it to a real one.
-// What other controllers do of themselves is here too: garbage collection (fake-collector.ts), and claims kept while a Pod uses them.
+// What other controllers do of themselves is here too: garbage collection (collector.ts), and claims kept while a Pod uses them.
 import type { Name, Patch, Scope, Subresource } from '../../../src/kube/kube.ts';
 import { budgets, pods, type KubeObject } from '../../../src/kube/objects.ts';
 import { collect, type Collection } from './collector.ts';
@@ -57,7 +57,7 @@ export class FakeServer {
     this.history = history;
   }
 
-  /** Another that has come as far, and goes on by itself. What is stored never changes, so both may have it. */
+  /** An independent copy in the same state. Stored objects never change, so both can share them. */
   fork(options: ServerOptions): FakeServer {
     const fork = new FakeServer(options, this.history.fork());
     fork.#stored = new Map(this.#stored);
@@ -173,7 +173,7 @@ export class FakeServer {
     return this.history.watch(kind, scope, since, tell);
   }
 
-  /** What the garbage collector does of itself, soon after each write; until it is let go on, it has not come round to it. */
+  /** Runs the garbage collector, soon after each write. Does nothing while it is held. */
   collectGarbage(): void {
     this.#collecting = false;
     if (!this.#collects) return;

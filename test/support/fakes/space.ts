@@ -81,7 +81,7 @@ export class FakeSpace {
     this.#data.set(clusterID, { live, old: 0 });
   }
 
-  /** What no operator may do, as a sentence. */
+  /** Starts a defragmentation. Returns a sentence for each safety rule that it violates. */
   defragment(run: Running, voters: number): readonly string[] {
     const others = [...this.#busy.keys()].filter((id) => id !== run.memberID);
     this.#busy.set(run.memberID, this.ticks);

@@ -1,5 +1,5 @@
-// What etcd makes of versions, for FakeEtcd: the cluster version rises once all members run a newer one, falls when that is ordered, and who
-// starts on what another wrote may not be able to.
+// Version handling in FakeEtcd: the cluster version rises once all members run a newer one, and falls on a downgrade. A version may be unable to start on
+// data that another wrote.
 import { minorNumber } from '../../../src/etcd/upgrade-path.ts';
 import { isAtLeast } from '../../../src/etcd/versions.ts';
 import type { Entry, FakeDisk, Running } from './raft.ts';
@@ -8,7 +8,7 @@ import type { Entry, FakeDisk, Running } from './raft.ts';
 export const clusterVersionOf = (log: readonly Entry[]): string | undefined =>
   log.findLast((entry) => entry.type === 'clusterVersion')?.is;
 
-/** X.Y that is gone down to. */
+/** The target X.Y of the downgrade in progress. */
 export const downgradeOf = (log: readonly Entry[]): string | undefined =>
   log.findLast((entry) => entry.type === 'downgrade')?.to;
 
@@ -36,7 +36,7 @@ export function unreadable(version: string, { log, snapshotAt }: FakeDisk): stri
   return isInTheWay ? 'panic: unmarshal should never fail: invalid wire-format data' : undefined;
 }
 
-/** Why who is empty can't join these. */
+/** Why a member with an empty disk and this version cannot join the cluster. */
 export function incompatible(version: string, log: readonly Entry[]): string | undefined {
   const now = clusterVersionOf(log);
   const is = numberOf(version);
@@ -44,7 +44,7 @@ export function incompatible(version: string, log: readonly Entry[]): string | u
   return fits && downgradeOf(log) === undefined ? undefined : 'incompatible with current running cluster';
 }
 
-/** What etcd does not stop, and a cluster would not survive. */
+/** Describes an unsafe start that etcd does not prevent, and that a cluster would not survive. */
 export function versionDanger(version: string, log: readonly Entry[]): string | undefined {
   const now = clusterVersionOf(log);
   return now !== undefined && numberOf(version) > minorOf(now) + 1

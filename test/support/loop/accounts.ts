@@ -84,7 +84,7 @@ export async function rightsIn(ground: Ground): Promise<Record<string, readonly 
 export const accountsIn = async (ground: Ground): Promise<readonly string[]> =>
   (await entriesIn(ground)).flatMap((entry) => (entry.kind === 'Role' ? (accountOf(entry.role)?.user ?? []) : []));
 
-/** Until two passes in a row have changed neither etcd nor the notes, or the operator is stopped. */
+/** Until two reconciles in a row have changed neither etcd nor the notes, or the operator is stopped. */
 export async function untilQuiet(ground: Ground, operator: Operator): Promise<void> {
   for (let quiet = 0, passes = 0; quiet < 2 && !operator.isStopped; passes += 1) {
     if (passes > 100) throw new Error(`still writes: ${operator.writes.slice(-5).join()}`);

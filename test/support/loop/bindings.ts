@@ -104,7 +104,7 @@ export class Bindings extends Passes {
     await this.ground.others.patch(etcdUsers, this.at, { metadata, spec });
   }
 
-  /** As the rule, when etcd has the user. */
+  /** Writes the grant, as the rule does once etcd has the user. */
   async give(given: Partial<Given> = {}): Promise<void> {
     const user = await this.user();
     const first = accessOf(user, undefined).login === 'Password' ? { password: await this.turn(0) } : {};
@@ -124,7 +124,7 @@ export class Bindings extends Passes {
     await this.settle();
   }
 
-  /** Passes, until one writes nothing. Resolves to the reason of Ready, and the condition that is True. */
+  /** Reconciles until one reconcile writes nothing. Resolves to the reason of Ready, and the condition that is True. */
   async settle(): Promise<string> {
     for (let [n, before] = [0, -1]; before !== this.writes.length && n < 8; n += 1) {
       before = this.writes.length;

@@ -1,4 +1,4 @@
-// A cluster with `standby` on the fake ground.
+// A cluster with `standby` in the fake test environment.
 import type { FeederState, SourceState } from '../../../src/agent/protocol/feed-task.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 import type { FeederPod, StandbyFacts } from '../../../src/controllers/cluster/observed/standby/standby.ts';
@@ -63,7 +63,7 @@ export async function passes(ground: Ground, operator: Operator, count: number):
   }
 }
 
-/** The last observation of each reason that the plan has on the way to a copy that follows. */
+/** The last observation of each reason that the plan has on the way to a standby that follows. */
 export async function observationsOfBirth(spec: Spec = {}): Promise<(reason: string, step?: string) => Observed> {
   const ground = await createCopy(spec);
   const operator = new Operator(ground, undefined, { random: inOrder() });

@@ -1,4 +1,4 @@
-// Histories in tests: a cluster with `backup.history`, a recorder that says what a test says, and the controller.
+// Continuous backup in tests: a cluster with `backup.history`, a recorder whose reports the test scripts, and the controller.
 import type { HistoryState, RecordTask } from '../../../src/agent/protocol/record-task.ts';
 import { agentContainer } from '../../../src/agent/protocol/task.ts';
 import { reconcileHistory } from '../../../src/controllers/history/reconcile.ts';

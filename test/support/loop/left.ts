@@ -1,4 +1,4 @@
-// What an operator leaves behind where it is stopped at a write: copies of its ground, taken while it goes on in peace.
+// The states that an operator would leave if stopped at each write: copies of its test environment, taken while it runs undisturbed.
 import { turn } from './lifecycle.ts';
 import { Ground, inOrder, Operator } from './loop.ts';
 import { shareOf } from '../share.ts';
@@ -11,7 +11,7 @@ export interface Left {
   readonly at: string;
 }
 
-/** `left` fills up as the operator writes. The fakes write at once, so that a copy has this write and none that was begun after it. */
+/** An operator that adds a state to `left` at each write. The fakes write synchronously, so a copy has this write and none that began after it. */
 export function leaving(ground: Ground, when: 'before' | 'after') {
   const left: Left[] = [];
   const before: Ground[] = [];
@@ -25,7 +25,7 @@ export function leaving(ground: Ground, when: 'before' | 'after') {
   return { operator, left };
 }
 
-/** One that had looked then, and is held up from its first write on until now. */
+/** An operator that observed `looked`, and whose writes were held back until `now`. */
 export async function heldSince(looked: Ground, now: Ground): Promise<Operator> {
   const gate = Promise.withResolvers<undefined>();
   const operator = new Operator(new Ground(looked), async (_, go) => {
@@ -40,7 +40,7 @@ export async function heldSince(looked: Ground, now: Ground): Promise<Operator> 
   return operator;
 }
 
-/** One that has made a pass, always the same one, and will go on another time. */
+/** An operator that has run one deterministic reconcile, and will continue later. */
 export async function lookedAt(ground: Ground): Promise<Operator> {
   const operator = new Operator(ground, undefined, { random: inOrder() });
   await operator.pass();
@@ -52,7 +52,7 @@ interface Way {
   readonly check: (ground: Ground, when: string) => Promise<unknown>;
 }
 
-/** Stopped after every so many writes, each time another goes on that had looked before the first of them. */
+/** Stops the operator after every `stride` writes. Each time another one must finish, which last observed before the first write. */
 export async function finishedByAnother(start: Ground, stride: number, { go, check }: Way): Promise<void> {
   const whole = new Ground(start);
   await lookedAt(whole);

@@ -1,4 +1,4 @@
-// The life and death of a whole cluster in memory: what users do to it, and how it must end, for the tests of the loop.
+// The lifecycle of a whole cluster in memory: what users do to it, and how it must end, for the tests of the loop.
 import { expect } from '@jest/globals';
 import type { EtcdCluster } from '../../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
@@ -9,9 +9,9 @@ import type { Propagation } from '../fakes/rules.ts';
 import { expectWhole, untilSettled } from './loop-end.ts';
 import { at, Operator, type Ground } from './loop.ts';
 
-/** From here on the operator acts, and the users meanwhile; until it is over. The same for every copy of the ground. */
+/** How a story continues: what users do while the operator acts, when it is over, and its checks. The same for every copy of the test environment. */
 export interface Course {
-  /** Called after every pass: what a user does when something has come so far. */
+  /** Called after every reconcile: what a user does when something has come so far. */
   readonly meanwhile?: (ground: Ground) => Promise<void>;
   readonly isOver: (ground: Ground) => Promise<boolean>;
   readonly check: (ground: Ground, when: string) => Promise<void>;
@@ -100,7 +100,7 @@ export async function isSettled(ground: Ground, reason = 'Settled'): Promise<boo
   );
 }
 
-/** The same cluster as before, whole; nothing of it is older or newer than the object. */
+/** Expects the same cluster as before, complete, with all its Pods, Services and ConfigMaps owned by the current object. */
 export async function expectTaken(ground: Ground, before: Identity, when: string): Promise<void> {
   await expectWhole(ground, 3, when);
   const { metadata } = await ground.cluster();
@@ -129,5 +129,5 @@ export async function isGone(ground: Ground): Promise<boolean> {
   return (await clusterOf(ground)) === undefined && (await all(ground, pods)).length === 0;
 }
 
-/** Whatever the fakes do of themselves is done then. */
+/** Lets the fakes finish what they do by themselves. */
 export const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

@@ -1,4 +1,4 @@
-// Runs a loop to its end, and says what is wrong with the end: for the tests of the whole loop.
+// Runs a loop to its end, and checks the final state: for the tests of the whole loop.
 import { expect } from '@jest/globals';
 import { authNotesName } from '../../../src/controllers/cluster/desired/names.ts';
 import { isVoided } from '../../../src/controllers/cluster/desired/ticket.ts';
@@ -19,7 +19,7 @@ export function untilSettled(ground: Ground, operator: Passes): Promise<void> {
   });
 }
 
-/** Pass by pass, until it is so, or the operator is stopped. */
+/** Reconciles until the condition holds, or the operator is stopped. */
 export async function untilTrue(ground: Ground, operator: Passes, isSo: () => Promise<boolean>): Promise<void> {
   const plans: string[] = [];
   while (plans.length < 120) {
@@ -80,7 +80,7 @@ const isOnVolume = ({ spec }: Pod): boolean =>
 
 const memberOf = (object: KubeObject): string => object.metadata?.labels?.[labels.member] ?? 'nobody';
 
-/** By the account of any member that answers. */
+/** The membership list, from the first member. */
 async function listed(ground: Ground) {
   const [any] = await all(ground, pods);
   const host = any?.status?.podIP ?? '';

@@ -23,8 +23,9 @@ import type { ServerOptions } from '../fakes/server.ts';
 export const at = { namespace: 'prod', name: 'shop' };
 const key = `${at.namespace}/${at.name}`;
 
+/** A cluster's surroundings in memory: fake API server, etcd, kubelet, volume driver and feeders. Recorded fixtures call its methods by name. */
 export class Ground {
-  /** How much later it is after everybody has moved. */
+  /** How far the clock advances with each `moves`. */
   static readonly moveMs = 2_000;
   readonly kube: FakeKube;
   readonly etcd: FakeEtcd;
@@ -39,7 +40,7 @@ export class Ground {
   #written = 0;
   #version = '';
 
-  /** Has come as far as that one, and goes on by itself. */
+  /** With `from`: an independent copy in the same state. */
   constructor(from?: Ground) {
     const copyDisk = copyingDisks();
     const options: ServerOptions = {
@@ -96,7 +97,7 @@ export class Ground {
     }
   }
 
-  /** A second: everybody but the operator moves, and a client writes through one of the members that are ready. */
+  /** One tick: everything but the operator advances, and a client writes through one of the ready members. */
   async moves(): Promise<void> {
     await this.driver.sync(this.now);
     await this.kubelet.sync();
@@ -114,10 +115,10 @@ export class Ground {
   }
 }
 
-/** Then it may be there or not. */
+/** Ignores a failed write: it may or may not have been applied. */
 const notAcknowledged = (): void => undefined;
 
-/** Goes around every write of an operator: may do something before or after it, or throw. */
+/** Wraps every write of an operator. It may act before or after the write, or throw. */
 export type Around = <T>(write: string, go: () => Promise<T>) => Promise<T>;
 
 export class Stopped extends Error {}
@@ -135,7 +136,7 @@ export function stopping(n: number, when: 'before' | 'after'): Around {
 }
 
 export interface Traits {
-  /** Its watches are alive, so it may stay settled on what it remembers; else it reads everything in every pass. */
+  /** Its watches are alive, so it may stay settled on what it remembers; else it reads everything in every reconcile. */
   readonly hears?: boolean;
   /** A guard turned off: it does not see the step that is under way. */
   readonly forgetsSteps?: boolean;
@@ -147,11 +148,11 @@ export interface Traits {
   readonly sizes?: WatchedSizes;
   /** For the names and the token that it gives. */
   readonly random?: (bytes: number) => Uint8Array;
-  /** Default: that of the ground, where each client with TLS is root. */
+  /** Default: that of the test environment, where each client with TLS is root. */
   readonly etcd?: () => Etcd;
 }
 
-/** Names are the later in the alphabet the later they are made. */
+/** A deterministic stand-in for random bytes: member names come out in alphabetical order. */
 export function inOrder(): (bytes: number) => Uint8Array {
   const letters = 20;
   let count = 0;
@@ -162,6 +163,7 @@ export function inOrder(): (bytes: number) => Uint8Array {
   };
 }
 
+/** The cluster controller, reconciling only when a test asks. */
 export class Operator {
   readonly memory: Memory;
   /** All that it tried, in order. */
@@ -170,9 +172,9 @@ export class Operator {
   accessDenied: string | undefined;
   /** The Events that it recorded, in order. */
   readonly events: Told[] = [];
-  /** What ended its passes, in order. */
+  /** What ended its reconciles, in order. */
   readonly errors: Error[] = [];
-  /** In how many milliseconds the last pass wanted the next. */
+  /** In how many milliseconds the last reconcile wanted the next. */
   nextMs: number | undefined;
   readonly #ports: Ports;
   #ground: Ground;
@@ -183,7 +185,7 @@ export class Operator {
     this.#ports = this.#portsWith(around, traits);
   }
 
-  /** Goes on there, with all that it remembers, and with the pass that it is in the middle of. */
+  /** Continues in another test environment, with its memory and any reconcile in progress. */
   moveTo(ground: Ground): void {
     this.#ground = ground;
   }
@@ -234,7 +236,7 @@ export class Operator {
     return this.errors.at(-1) instanceof Stopped;
   }
 
-  /** One pass. What it throws, the queue would log and back off for. */
+  /** Runs one reconcile. Errors go to `errors`; the real queue would log them and back off. */
   async pass(): Promise<void> {
     if (await this.#ground.hasChanged()) this.memory.noteChange(key, undefined);
     for (const user of (await this.#ground.others.list(etcdUsers, {})).items) this.memory.users.note(user, 'MODIFIED');
@@ -246,7 +248,7 @@ export class Operator {
   }
 }
 
-/** `kube`: the one of that moment. */
+/** A client whose writes go through `around`. `kube` gives the current client. */
 export function guardedKube(kube: () => Kube, around: Around): Kube {
   return {
     get: (kind, name) => kube().get(kind, name),

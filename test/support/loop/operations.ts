@@ -42,7 +42,7 @@ export async function operationOf(ground: Ground, name: string): Promise<EtcdOpe
 export const isDone = async (ground: Ground, name: string): Promise<boolean> =>
   (await operationOf(ground, name))?.status?.result === 'Succeeded';
 
-/** The controller of operations. `pass` makes one pass over each operation. */
+/** The controller of operations. `pass` reconciles each operation once. */
 export class Operations extends Passes {
   readonly #ground: Ground;
 

@@ -1,4 +1,4 @@
-// A controller that makes its passes when a test asks, for tests of the whole loop.
+// A controller that reconciles when a test asks, for tests of the whole loop.
 import type { Kube } from '../../../src/kube/kube.ts';
 import type { Told } from '../../../src/kube/events.ts';
 import { guardedKube, type Around } from './loop.ts';
@@ -18,7 +18,7 @@ export class Passes {
   readonly writes: string[] = [];
   readonly events: Told[] = [];
   readonly errors: Error[] = [];
-  /** After how many milliseconds the last pass wants the next one. Undefined: only after a change. */
+  /** After how many milliseconds the last reconcile wants the next one. Undefined: only after a change. */
   nextMs: number | undefined;
   readonly #ports: Ports;
   readonly #reconcile: Reconcile;

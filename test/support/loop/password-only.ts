@@ -23,7 +23,7 @@ export class PasswordOnly {
   readonly #certificates = new Certificates(this.ground);
   logins = new FakeLogins(this.ground);
   operator = new Operator(this.ground, undefined, { etcd: this.logins.etcd });
-  /** After each pass. */
+  /** After each reconcile. */
   check: () => Promise<unknown> = () => Promise.resolve();
 
   get isStopped(): boolean {

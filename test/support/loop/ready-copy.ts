@@ -1,4 +1,4 @@
-// A copy on the fake ground that can switch.
+// A standby in the fake test environment that is ready to switch.
 import { pods, services, type ObjectMeta } from '../../../src/kube/objects.ts';
 import { followingCopy, standbySpec, statusIn } from './copies.ts';
 import { oldLabels } from '../fakes/switch.ts';
@@ -7,7 +7,7 @@ import { ask, Operations } from './operations.ts';
 
 export const old = { ...at, name: 'old' };
 
-/** A copy that follows. Its source has the Pods old-0 and old-1 behind Service old. */
+/** A standby that follows. Its source has the Pods old-0 and old-1 behind Service old. */
 export async function ready(of: (ground: Ground) => Promise<ObjectMeta> = () => Promise.resolve({})): Promise<Ground> {
   const { ground } = await followingCopy({ standby: { ...standbySpec, services: ['old'] } });
   const metadata = { ...old, labels: oldLabels, ...(await of(ground)) };

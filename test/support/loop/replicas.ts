@@ -1,5 +1,5 @@
-// Replicas of the operator without controllers, on the fake API server and one clock that stands still. Each has a line to the server that
-// can be slow or cut, and can be frozen or killed.
+// Replicas of the operator without controllers, on the fake API server and one fake clock. Each has a connection to the server that can be slow or cut, and
+// can be frozen or killed.
 import { KubeError } from '../../../src/errors.ts';
 import { pause, type Clock } from '../../../src/kube/clock.ts';
 import { HeldLease } from '../../../src/kube/sharding/held-lease.ts';
@@ -16,7 +16,7 @@ export const leaseAt = { namespace: 'system', name: 'etcd-operator' };
 const candidates = Array.from({ length: 3_000 }, (_, n) => `team-${String(n)}`);
 const byShare = new Map(candidates.map((namespace) => [shareOf(namespace), namespace]));
 
-/** One namespace of each share. */
+/** One namespace of each shard. */
 export const namespaces: readonly string[] = allShares.map((share) => byShare.get(share) ?? '');
 
 /** Milliseconds until a request arrives, and until its answer is back. */
@@ -25,7 +25,7 @@ export type Line = (isChange: boolean) => readonly [there: number, back: number]
 export const fast: Line = () => [0, 0];
 export const cut: Line = () => [Infinity, 0];
 
-/** How many shares each one works in. */
+/** How many shards each replica works in. */
 export const counts = (...replicas: readonly Replica[]) => replicas.map((replica) => replica.open().length);
 
 export class Installation {
@@ -139,12 +139,13 @@ export class Replica {
     return namespaces.filter((namespace) => this.shares.isOpen(namespace));
   }
 
-  /** A pass can begin there, or one that runs can write. */
+  /** A reconcile can begin there, or one that runs can write. */
   writesIn(namespace: string): boolean {
     const isAtWork = this.shares.isOpen(namespace) || !this.shares.isQuiet(shareOf(namespace));
     return isAtWork && this.shares.mayWriteUntil(namespace) > this.#clock.now();
   }
 
+  /** Simulates a reconcile of `ms` in this namespace. */
   pass(namespace: string, ms: number): void {
     void this.shares.during(namespace, () => new Promise((resolve) => void this.#after(ms, resolve)));
   }
@@ -189,7 +190,7 @@ export class Replica {
   }
 }
 
-/** As before there were shares: the holder of the Lease works everywhere, until 14 s after its last renewal. */
+/** As before there were shards: the holder of the Lease works everywhere, until 14 s after its last renewal. */
 export class OlderOperator {
   readonly identity: string;
   readonly lease: HeldLease;

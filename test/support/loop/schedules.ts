@@ -75,7 +75,7 @@ export class ScheduleGround {
     }
   }
 
-  /** Time passes, and the schedule gets its passes. Snapshots end as `status` says. */
+  /** Advances the clock and reconciles the schedule. Snapshots end with `status`. */
   async passes(schedules: Schedules, until: string, status: EtcdSnapshotStatus | undefined = complete): Promise<void> {
     const end = Date.parse(until);
     while (this.now < end) {
@@ -86,7 +86,7 @@ export class ScheduleGround {
     await schedules.pass();
   }
 
-  /** Without work, the controller looks each 30 s. Nothing changes until the next run, so most of these looks are left out. */
+  /** Without work, the controller polls every 30 s. Nothing changes until the next run, so most of these polls are left out. */
   async #pauseAfter({ nextMs = 300_000 }: Schedules): Promise<number> {
     if (nextMs !== 30_000) return nextMs;
     const { status } = await this.schedule();

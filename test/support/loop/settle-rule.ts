@@ -3,7 +3,7 @@ import { actOnCluster, type Actors } from '../../../src/controllers/cluster/reco
 import type { Rule } from '../../../src/controllers/cluster/gates/rule.ts';
 import type { Observed } from '../../../src/controllers/cluster/observed/observed.ts';
 
-/** As the operator would, look by look; answers how many acts it took. */
+/** Observes and acts, as the operator would, until the rule has nothing to do. Returns the number of acts. */
 export async function settleRule(actors: Actors, rule: Rule, look: () => Promise<Observed>): Promise<number> {
   for (let acts = 0; acts < 4; acts += 1) {
     const o = await look();

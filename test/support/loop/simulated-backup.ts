@@ -157,7 +157,7 @@ export class SimulatedBackup {
     return new SimulatedRecorder(this, skewMs).start();
   }
 
-  /** One write a minute if `isBusy`. */
+  /** Advances the clock while the recorders follow. One write a minute if `isBusy`. */
   async pass(minutes: number, isBusy: boolean, ...recorders: readonly SimulatedRecorder[]): Promise<void> {
     for (let left = minutes; left > 0; left -= 1) {
       this.now += minute - 1_000;

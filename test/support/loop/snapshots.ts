@@ -142,11 +142,11 @@ export const running: Pod['status'] = {
 export const taskOf = (pod: Pod | undefined): unknown =>
   JSON.parse(pod?.spec?.containers[0]?.env?.find(({ name }) => name === taskVariable)?.value ?? 'null');
 
-/** The controller of snapshots. `pass` makes one pass over each snapshot. */
+/** The controller of snapshots. `pass` reconciles each snapshot once. */
 export class Snapshots {
   readonly events: Told[] = [];
   readonly errors: unknown[] = [];
-  /** After how many milliseconds the last pass wants the next one. Undefined: only after a change. */
+  /** After how many milliseconds the last reconcile wants the next one. Undefined: only after a change. */
   nextMs: number | undefined;
   readonly #ground: SnapshotGround;
   readonly #ports: PassPorts<SnapshotSources>;

@@ -1,4 +1,4 @@
-// Members that try certificates, for tests of the controller of certificates.
+// Fake members on which new certificates are tried, for tests of the controller of certificates.
 import { annotations, labels } from '../../../src/crd/labels.ts';
 import { etcdClusters } from '../../../src/crd/kinds.ts';
 import { desiredPod, podSpec } from '../../../src/controllers/cluster/desired/pod.ts';
@@ -72,7 +72,7 @@ export class Members {
     return members;
   }
 
-  /** Resolves to the digest. */
+  /** Puts a new certificate into the user's Secret. Resolves to its digest. */
   async give(days = 90): Promise<string> {
     const { pem, key } = server({ days: [-60, days] });
     await putSecret(

@@ -92,7 +92,7 @@ const addressesOf = (trial: Trial, scheme: string): Omit<Source, 'client'> => ({
   urls: members.map((pod) => `${scheme}://${hostOf(trial, pod)}:2379`),
 });
 
-/** Of a source over http. Finds the process beforehand, so that it can be killed at a moment's notice. */
+/** Returns a function that kills the leader of an http source. The process is found in advance, so that it dies without delay. */
 export async function aimAtOldLeader(trial: Trial): Promise<() => void> {
   const { api, local, namespace } = trial;
   await whole(trial);

@@ -1,4 +1,4 @@
-// The steps of a move as a user takes them: with the plugin, and with the commands that the status names.
+// The steps of a live migration as a user takes them: with the plugin, and with the commands that the status names.
 import { execFile } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname } from 'node:path';
@@ -42,7 +42,7 @@ export async function runCommandsIn(trial: Trial, text: string): Promise<void> {
   }
 }
 
-/** Each stage of a move changes the status. So a status that stands still for this long is the failure, and shows its cause. */
+/** Each stage of a migration changes the status. So a status that stands still for this long is the failure, and shows its cause. */
 const stillMs = 90_000;
 
 /** `meanwhile`: what the user does about each new state. */
@@ -153,7 +153,7 @@ export async function startClients(trial: Trial, { endpoint, urls, client }: Sou
 export const keepWriting = (clients: Clients): Promise<unknown> =>
   Promise.all(Object.values(clients).map((each) => each.writes(20)));
 
-/** Both kinds of clients still write, and the three new members have each acknowledged write. The benchmark judges the gaps. */
+/** Both kinds of clients still write, and the three new members have each acknowledged write. The benchmark evaluates the gaps. */
 export async function nothingLost(trial: Trial, clients: Clients): Promise<void> {
   await keepWriting(clients);
   for (const [kind, writer] of Object.entries(clients)) {

@@ -1,4 +1,4 @@
-// What a program says, on both outputs. A refusal is an answer like any other.
+// Runs a program and collects its stdout and stderr. A failure is returned like any other output.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 

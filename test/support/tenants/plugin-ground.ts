@@ -14,7 +14,7 @@ export interface PluginGround extends Pick<CrdGround, 'api' | 'stop'> {
   readonly path: string;
   /** Where the plugin runs. */
   readonly folder: string;
-  /** Its output. Rejects with its complaint. */
+  /** Its output. Rejects with its error. */
   etcdc(...args: readonly string[]): Promise<string>;
   createNamespace(name: string, secrets?: Readonly<Record<string, object>>): Promise<void>;
   /** `key`: NAMESPACE/NAME. */

@@ -84,7 +84,7 @@ async function folderOf(trial: Trial): Promise<string> {
 /** On a busy machine, the check of a password takes longer than the 2 s that etcdctl waits by itself. */
 const patient = { ETCDCTL_DIAL_TIMEOUT: '30s', ETCDCTL_COMMAND_TIMEOUT: '30s' };
 
-/** Where Services can be dialled, with etcdctl in the PATH. */
+/** Returns a function that runs commands where Services can be dialled, with etcdctl in the PATH. */
 async function inside({ local }: Trial, cwd: string, variables: Readonly<Record<string, string>>) {
   promise(local !== undefined, 'tenants run their programs inside of a local cluster');
   const etcdctl = (await binaries(['etcd-3.6'], () => undefined))('etcd-3.6', 'etcdctl');
@@ -122,7 +122,7 @@ export interface Login extends At {
   readonly prefix: string;
 }
 
-/** When the EtcdUser is ready. */
+/** Waits until the EtcdUser is ready, and returns its Secret and an etcdctl that uses it. */
 export async function loginOf(trial: Trial, at: At): Promise<Login> {
   await untilUser(trial, at);
   const secret = await secretOfUser(trial, at);
