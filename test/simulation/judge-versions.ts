@@ -30,7 +30,7 @@ export function isForeign(w: World): boolean {
   return voters(w).some(({ image }) => numberOf(image) > numberOf(to));
 }
 
-/** The member that a step is about, in the world before it and after it. */
+/** A step to check: its member, and the simulation state before and after it. */
 export interface Case {
   readonly before: World;
   readonly m: WorldMember;

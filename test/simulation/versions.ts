@@ -1,4 +1,4 @@
-// What real etcd makes of versions, as far as a world knows it: test/contract/etcd/etcd-versions.contract.ts shows most of it of real processes.
+// Models how etcd treats versions, as far as the simulation needs it. test/contract/etcd/etcd-versions.contract.ts checks most of it with real processes.
 import { minorNumber } from '../../src/etcd/upgrade-path.ts';
 import { hasQuorum, isListed, isSeen, isUp, type World, type WorldMember } from './world.ts';
 
@@ -24,11 +24,11 @@ export function whyUnreadable(w: World, m: WorldMember, version: string): string
   return is >= 7 && m.hasOldEntries ? 'on entries that etcd before 3.6 wrote' : undefined;
 }
 
-/** etcd before 3.6 does not tell that a downgrade is under way; and led by it, that ends in a moment. */
+/** Whether a member reports an enabled downgrade. etcd before 3.6 does not; and under such a leader, the downgrade ends in a moment. */
 export const isTold = (w: World): boolean =>
   w.downgrade !== undefined && w.members.some((m) => isSeen(m) && numberOf(m.image) >= 6);
 
-/** The same of one that is empty, and has to be told by the others. */
+/** Why an empty member of this version could not join and get its data from the others; undefined if it can. */
 export function whyNotJoining(w: World, version: string): string | undefined {
   if (isTold(w)) return 'while a downgrade is enabled';
   const above = numberOf(version) - numberOf(w.clusterVersion);
@@ -43,7 +43,7 @@ export function published(w: World, version: string): World {
   return { ...w, members: w.members.map((m) => (isListed(m) && !m.hasOldEntries ? { ...m, hasOldEntries: true } : m)) };
 }
 
-/** What the leader makes of the versions of all, once it hears from every member; then each member stores its data so. */
+/** The leader decides the cluster version once it hears from every member; then each member stores its data in that version. */
 export function agreed(w: World): World {
   if (w.leader === undefined || !hasQuorum(w)) return w;
   const stored = storing(w);
@@ -75,11 +75,11 @@ function storing(w: World): World {
   return { ...w, members: w.members.map((m) => (isLate(m) ? { ...m, stored: w.clusterVersion } : m)) };
 }
 
-/** Of etcd: none is under way, and it is the next one below. */
+/** etcd's own check: no downgrade is under way, and the target is the next minor below. */
 export const mayEnable = (w: World, to: string): boolean =>
   hasQuorum(w) && w.downgrade === undefined && numberOf(to) === numberOf(w.clusterVersion) - 1;
 
-/** Every other time those that are connected have written enough for a raft snapshot. */
+/** Applies `WriteEntries`. Every second time, the connected members have written enough for a raft snapshot. */
 export function withEntries(w: World): World {
   if (!w.isHalfWritten) return { ...w, isHalfWritten: true };
   const writes = (m: WorldMember) => isListed(m) && isUp(m) && m.joined && !m.behind;

@@ -5,18 +5,18 @@ import type { Removal } from '../../src/controllers/cluster/observed/latch.ts';
 import { plainMember, withoutTLS, type ClusterTLS, type TLSOfMember } from './tls.ts';
 
 export interface World {
-  /** As the spec has it. */
+  /** `spec.size`. */
   readonly size: number;
   readonly members: readonly WorldMember[];
   /** Name of the member that leads. */
   readonly leader: string | undefined;
-  /** X.Y.Z, as the spec has it. */
+  /** The X.Y.Z that the spec asks for. */
   readonly asks: string;
-  /** X.Y by which etcd's members keep together. */
+  /** etcd's cluster version, as X.Y. */
   readonly clusterVersion: string;
   /** X.Y that a downgrade is enabled to. */
   readonly downgrade: string | undefined;
-  /** In the status: X.Y of the one that this operator ordered. */
+  /** In the status: X.Y of the downgrade that this operator ordered. */
   readonly ordered: string | undefined;
   /** Half of what makes each member write a raft snapshot has been written. */
   readonly isHalfWritten: boolean;
@@ -27,17 +27,17 @@ export interface World {
   readonly bootstrap: readonly string[] | undefined;
   /** In the status: a first member was ordered to start. */
   readonly isOrdered: boolean;
-  /** In the status. */
+  /** Whether the status has the cluster ID. */
   readonly clusterID: boolean;
   /** In the status: the last size that was valid. Told apart only where the spec is not. */
   readonly followed: number | undefined;
   readonly step: { readonly kind: string; readonly target: string } | undefined;
-  /** Names that were given out so far. */
+  /** How many names were given out so far. */
   readonly named: number;
   /** What becomes of claims that are not needed any more. */
   readonly retention: 'Delete' | 'Retain';
   readonly alarm: 'none' | 'NOSPACE' | 'CORRUPT';
-  /** A new member copies the database for minutes. */
+  /** The database is so large that a new member copies it for minutes. */
   readonly isLarge: boolean;
   /** A member that somebody else added; `stray`: it never started. A voter of theirs is well. */
   readonly foreign: 'none' | 'stray' | 'learner' | 'voter';
@@ -133,9 +133,10 @@ export interface WorldMember {
   readonly role: 'voter' | 'learner';
   readonly gate: boolean;
   /**
-   * Something is wrong with it that does not pass: its Pod stays `pending`, etcd `crashes` at every start (`unfit`: because of the spec) or `differs` from the others and ends at the check at boot,
-   * it `hangs`, never catches up (`slow`), is reached by others but not by us (`unseen`) nor by its kubelet (`unheard`), by us but not by
-   * others (`apart`), by its kubelet only (`alone`), by the leader only (`loose`), takes the others for disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement for a moment.
+   * A lasting fault: its Pod stays `pending`, etcd `crashes` at every start (`unfit`: because of the spec) or `differs` from the others and
+   * ends at the check at boot, it `hangs`, never catches up (`slow`), is reached by others but not by us (`unseen`) nor by its kubelet
+   * (`unheard`), by us but not by others (`apart`), by its kubelet only (`alone`), by the leader only (`loose`), takes the others for
+   * disconnected (`mistaken`), answers another membership list (`diverged`), or `waits` for its own announcement for a moment.
    */
   readonly fault: Fault;
   /** Its client port is open, and who of the others sees it: after a start first the leader. */
@@ -148,7 +149,7 @@ export interface WorldMember {
   readonly outdated: 'no' | 'image' | 'pod';
   /** Beside it the images that are to come have been run, and say their versions. */
   readonly tried: boolean;
-  /** It has far to go to what the leader has. */
+  /** It lags far behind the leader. */
   readonly behind: boolean;
   /** What the operator's last observation saw of that, in a learner. */
   readonly seen: 'nothing' | 'behind' | 'caught up';
@@ -201,7 +202,7 @@ export interface WorldLatch {
   readonly lastEntry: string | undefined;
 }
 
-/** More names than any world needs. */
+/** More names than any simulation needs. */
 const letters = 'abcdefghjklmnopqrstuvwxy';
 export const mostNames = letters.length;
 

@@ -39,7 +39,7 @@ export const places = {
   *differing(): Generator<World> {
     for (const voters of [3, 4, 5]) yield* differing(voters);
   },
-  /** Any number of voters is not well. */
+  /** Any number of voters has a fault. */
   *many(): Generator<World> {
     for (const voters of [2, 3, 4]) yield* mixed(voters, [3]);
   },
