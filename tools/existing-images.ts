@@ -22,7 +22,7 @@ interface Values {
   readonly 'etcd-image'?: string | undefined;
 }
 
-/** Undefined for the local cluster, which has its own. Throws with a sentence for what does not go together. */
+/** The images named by the options. Undefined for the local cluster, which has its own. Throws if options conflict. */
 export function existingImages(values: Values): Images | undefined {
   const { existing, 'operator-image': operator, 'writer-image': writer, 'etcd-image': etcd } = values;
   if (existing !== true) {

@@ -1,4 +1,4 @@
-// A Kubernetes cluster that is not ours, as a guest treats it: looked at before anything is installed, and left as it was found.
+// Use of an existing Kubernetes cluster that is not ours: checked before anything is installed, and left as it was found.
 import { ourPlurals } from '../src/crd/installed.ts';
 import type { Kind, KubeObject } from '../src/kube/objects.ts';
 import { ApiError, type Api } from '../test/support/e2e/api.ts';
@@ -17,7 +17,7 @@ const definitionOf = ({ plural }: Pick<Kind<KubeObject>, 'plural'>) => ({ name: 
 
 type Visited = Pick<Api, 'get' | 'list' | 'delete'>;
 
-/** What we will have brought, and therefore take away. */
+/** What this run creates, and therefore removes at the end. */
 export interface Belongings {
   readonly namespace: boolean;
   readonly definition: boolean;
@@ -33,7 +33,7 @@ export async function enterExisting(api: Visited): Promise<Belongings> {
   };
 }
 
-/** After the operator is uninstalled and its namespace gone. The kinds stay while anybody has a cluster. */
+/** Deletes the CRDs, after the operator is uninstalled and its namespace gone. They stay while any EtcdCluster exists. */
 export async function removeDefinitions(api: Visited): Promise<void> {
   const left = await api.list(etcdClusters, {});
   if (left.length > 0) return;

@@ -1,4 +1,4 @@
-// The cluster that tests, demo and benchmark run on, with the operator installed: one of our own, or the one of the current KUBECONFIG.
+// The test environment of tests, demo and benchmark, with the operator installed: a local cluster, or the one of the current KUBECONFIG.
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { openApi } from '../test/support/e2e/api.ts';
@@ -46,7 +46,7 @@ export function currentKubeconfig(): string {
   return process.env['KUBECONFIG'] ?? join(homedir(), '.kube/config');
 }
 
-/** The cluster at hand, with the operator installed; disposing of it takes away all that was brought, unless it is to be kept. */
+/** The cluster of the current KUBECONFIG, with the operator installed; disposing of it removes all that was installed, unless it is to be kept. */
 export async function existingGround(images: Images, report: Report, keep = false): Promise<OwnedGround> {
   const kubeconfig = currentKubeconfig();
   const { operator: image, etcd: etcdRepository, writer: writerImage } = images;
@@ -88,7 +88,7 @@ async function load(cluster: Cluster, name: 'operator' | 'writer', report: Repor
   return reference;
 }
 
-/** An operator that ran before has an image of the same name, but of older sources. */
+/** Restarts an operator that ran before: it has an image of the same name, but of older sources. */
 async function restartOperator(cluster: Cluster): Promise<void> {
   const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace];
   await cluster.kubectl(['rollout', 'restart', ...deployment]);
@@ -111,7 +111,7 @@ async function groundOf(local: Cluster, writerImage: string, keep: boolean): Pro
   };
 }
 
-/** For a person who wonders why the operator did not come up: the cluster is gone a moment later. */
+/** The operator's Pods, Events and log, to show why it did not come up: the cluster is gone a moment later. */
 async function stateOf(cluster: Cluster): Promise<string> {
   const namespace = ['--namespace', operatorNamespace];
   const looks = [

@@ -1,4 +1,4 @@
-// An agent as in the image of the operator: the same bundle, and the same settings of Node.
+// Runs an agent as the operator's image does: the same bundle, and the same Node settings.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
@@ -26,7 +26,7 @@ export function startAgent({ app, root, host }: AgentPlace, task: Task) {
   return { child, pid: pidOf(child), ended, peakMB: mostMemory(pidOf(child)) };
 }
 
-/** Throws unless the task succeeds. */
+/** Runs an agent to its end, and resolves to its duration and peak memory. Throws unless the task succeeds. */
 export async function runAgent(place: AgentPlace, task: Task): Promise<{ readonly ms: number; readonly mb: number }> {
   const startedAt = performance.now();
   const { child, ended, peakMB } = startAgent(place, task);
@@ -38,7 +38,7 @@ export async function runAgent(place: AgentPlace, task: Task): Promise<{ readonl
   return { ms, mb: await peakMB };
 }
 
-/** As the kubelet does with a Secret. */
+/** Writes each key as a file, as the kubelet does with a Secret. */
 export async function mount(root: string, folder: string, keys: Readonly<Record<string, string>>): Promise<void> {
   await mkdir(join(root, folder), { recursive: true });
   for (const [key, value] of Object.entries(keys)) await writeFile(join(root, folder, key), value);
@@ -46,7 +46,7 @@ export async function mount(root: string, folder: string, keys: Readonly<Record<
 
 const lookMs = 100;
 
-/** Linux keeps the most that a process had. Resolves when the process has ended. */
+/** Polls the peak resident memory that Linux records for a process. Resolves when the process has ended. */
 export async function mostMemory(pid: number): Promise<number> {
   let most = 0;
   for (;;) {
@@ -58,7 +58,7 @@ export async function mostMemory(pid: number): Promise<number> {
   }
 }
 
-/** Of all threads. Linux counts in hundredths of a second. */
+/** The CPU time of all threads of a process. Linux counts in hundredths of a second. */
 export async function cpuSeconds(pid: number): Promise<number> {
   const fields = (await readFile(`/proc/${pid}/stat`, 'utf8')).replace(/^.*\) /s, '').split(' ');
   return (Number(fields[11]) + Number(fields[12])) / 100;

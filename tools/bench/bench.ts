@@ -26,7 +26,7 @@ const fewestRuns = 3;
 
 type Report = (line: string) => void;
 
-/** If a benchmark fails, the others run, the page stays as it is, and the function throws at the end. */
+/** Runs the chosen benchmarks. If one fails, the others run, the page stays as it is, and the function throws at the end. */
 export async function bench(options: BenchOptions, report: Report): Promise<void> {
   const { names, gone, runs } = options;
   for (const sentence of gone) report(sentence);
@@ -83,6 +83,7 @@ async function measure(
   }
 }
 
+/** Runs the measurements in sequence, also after a failure. Throws at the end if any failed. */
 export async function oneByOne<T extends string>(
   names: readonly T[],
   report: Report,
@@ -122,7 +123,7 @@ function groundOnDemand(report: Report): { get: GetGround } & AsyncDisposable {
   };
 }
 
-/** In words that another person can compare with. */
+/** Describes hardware, versions and load, so that others can compare their figures. */
 async function thisMachine(): Promise<string> {
   const containerd = (await exec('containerd', ['--version'])).split(' ')[2]?.replace(/^v/, '');
   const model = cpus()[0]?.model.trim() ?? 'unknown';

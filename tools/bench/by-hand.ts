@@ -1,4 +1,4 @@
-// The floor: the quickest script that does the same as the operator. The script knows at once what happened, and waits only for etcd.
+// The baseline: the quickest script that does the same as the operator. The script knows at once what happened, and waits only for etcd.
 import { randomUUID } from 'node:crypto';
 import type { Api } from '../../test/support/e2e/api.ts';
 import { budgets, claims, pods, services } from '../../test/support/e2e/kinds.ts';
@@ -15,7 +15,7 @@ interface Script {
   readonly before: readonly MemberPod[];
 }
 
-/** Resolves when the script has nothing left to do. `chosen`: the members that something happens to. */
+/** Performs the act without the operator. Resolves when the script has nothing left to do. `chosen`: the members that it affects. */
 export async function byHand(script: Script, act: ActByHand, chosen: readonly string[]): Promise<void> {
   const { api, namespace, before } = script;
   const names = await leaderLast(before);
@@ -43,7 +43,7 @@ export async function byHand(script: Script, act: ActByHand, chosen: readonly st
 const except = (names: readonly string[], some: readonly string[]): readonly string[] =>
   names.filter((name) => !some.includes(name));
 
-/** No name is used twice, because DNS can remember the address of an old Service. */
+/** Random member names. No name is used twice, because DNS can remember the address of an old Service. */
 const newNames = (count: number): readonly string[] =>
   Array.from({ length: Math.max(0, count) }, () => `etcd-${randomUUID().slice(0, 5)}`);
 
@@ -84,7 +84,7 @@ async function join(script: Script, added: readonly string[], others: readonly s
   await Promise.all(ids.map((ID) => persist('a learner votes', () => promote(address, ID))));
 }
 
-/** The answer to an earlier try can be lost, so each try looks first. */
+/** Adds a learner unless it is listed already: the response to an earlier try can be lost. */
 async function addLearner(address: string, url: string): Promise<string> {
   const listed = (await listMembers(address)).find(({ peerURLs }) => peerURLs.includes(url));
   if (listed !== undefined) return listed.ID;
@@ -112,7 +112,7 @@ async function leave(script: Script, names: readonly string[]): Promise<void> {
   }
 }
 
-/** As `kubectl replace --force` does: the name is free when the old Pod is deleted. */
+/** Deletes and recreates a Pod, as `kubectl replace --force` does: the name is free when the old Pod is deleted. */
 async function replacePod(script: Script, name: string, args: readonly string[] = []): Promise<void> {
   const { api, namespace, before } = script;
   const members = before.map(({ metadata }) => metadata.name);
@@ -127,7 +127,7 @@ async function addressOf({ api, namespace }: Script, name: string): Promise<stri
   return status.podIP;
 }
 
-/** A script disturbs the leader last, or not at all. */
+/** The member names with the leader last, so that a script disturbs it last or not at all. */
 async function leaderLast(found: readonly MemberPod[]): Promise<readonly string[]> {
   const leading = await Promise.all(found.map(({ status }) => leads(status?.podIP ?? '')));
   const names = (leader: boolean) => found.filter((_, index) => leading[index] === leader);

@@ -1,4 +1,4 @@
-// The same happens to a cluster of the operator and to a cluster that is made by hand. Each run has a new namespace.
+// Applies the same changes to a cluster of the operator and to one made by hand. Each run has a new namespace.
 import { saveDiagnostics } from '../../test/support/e2e/diagnostics.ts';
 import { drainNodes } from './drain.ts';
 import type { Row } from './page.ts';
@@ -29,6 +29,7 @@ const runs = {
   scale: inSteps([], sizes),
 } as const satisfies Readonly<Record<string, Run>>;
 
+/** A run that creates a cluster, and measures first the `quiet` steps and then those under writes. */
 function inSteps(quiet: readonly Step[], underWrites: readonly Step[]): Run {
   return async (trial, note) => {
     await create(trial);
@@ -39,7 +40,7 @@ function inSteps(quiet: readonly Step[], underWrites: readonly Step[]): Run {
   };
 }
 
-/** Such a gap is rare, so the logs are saved. */
+/** A write gap of this length is rare, so the logs are saved. */
 const unusualGapMs = 3_000;
 
 interface Compare {

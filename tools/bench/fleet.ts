@@ -1,5 +1,5 @@
-// The benchmark `fleet`: the operator creates hundreds of clusters, repairs others meanwhile, rests, and loses a replica. The clusters are
-// real to Kubernetes and to the operator. One process inside the local cluster plays their nodes and members, and takes the figures.
+// The benchmark `fleet`: the operator creates hundreds of clusters, repairs others meanwhile, idles, and loses a replica. The clusters are real to Kubernetes
+// and to the operator. One process inside the local cluster simulates their nodes and members, and measures.
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -11,7 +11,7 @@ import type { LocalGround } from './trial.ts';
 
 const program = fileURLToPath(new URL('fleet/process.ts', import.meta.url));
 
-/** The clusters stay, without a member that answers: nothing is measured after them. */
+/** Runs the fleet process and returns its figures. The clusters stay, without a member that answers: nothing is measured after them. */
 export async function measureFleet(
   { local }: LocalGround,
   { clusters = 300, replicas = 3 }: BenchOptions,

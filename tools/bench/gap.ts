@@ -1,6 +1,6 @@
 // The longest time without an acknowledged write around a change, read from what the recording writer has noted. Pure.
 
-/** Milliseconds since the epoch. All of it happens on one machine, so there is one clock. */
+/** A time span in milliseconds since the epoch. All of it happens on one machine, so there is one clock. */
 export interface Window {
   readonly from: number;
   readonly to: number;

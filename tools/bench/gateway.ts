@@ -24,7 +24,7 @@ export async function ask(address: string, method: string, body: object = {}): P
   return answer.text();
 }
 
-/** Linearizable, so it needs a quorum. */
+/** Lists the members. Linearizable, so it needs a quorum. */
 export async function listMembers(address: string): Promise<readonly Listed[]> {
   const { members }: { members: readonly Listed[] } = JSON.parse(
     await ask(address, 'cluster/member/list', { linearizable: true }),

@@ -61,6 +61,7 @@ export async function measureRecorder(around: Surroundings): Promise<Recorded> {
 }
 
 /**
+ * The CPU that each member needs in addition with a recorder, corrected for the machine's speed.
  * The speed of a shared machine changes by a fifth within a minute, which is more than a recorder costs. The member whose need has grown least
  * shows that change: a recorder asks only one member, and that one asks the leader.
  */
@@ -69,7 +70,7 @@ function moreThan(alone: readonly number[], beside: readonly number[]): readonly
   return beside.map((percent, at) => percent - (alone[at] ?? 0) * slowness);
 }
 
-/** The recorder is killed at the end. */
+/** Runs `use` while a recorder runs. The recorder is killed at the end. */
 async function withRecorder<T>(around: Surroundings, recording: Recording, use: (pid: number) => Promise<T>) {
   const { destination, recipients } = around;
   const { child, pid, peakMB } = startAgent(around, { ...recording.task, destination, recipients, intervalMs });
@@ -81,7 +82,7 @@ async function withRecorder<T>(around: Surroundings, recording: Recording, use: 
   }
 }
 
-/** With the generator of a CheckPerformance. */
+/** Writes the load with the generator of a CheckPerformance, and records the acknowledged writes. */
 function write({ members }: Recording, { perSecond, write: next }: Load) {
   const acknowledged: { readonly revision: bigint; readonly time: number }[] = [];
   const [stack, ended] = [new DisposableStack(), new AbortController()];
@@ -114,7 +115,7 @@ async function memberSeconds({ host }: Place): Promise<number> {
   return Number(/^process_cpu_seconds_total (\S+)/m.exec(page)?.[1]);
 }
 
-/** The worst moment for a loss. If the next segment comes early, the one after it gets the chance. */
+/** Waits until just before the next segment, the worst time for a loss. If that segment comes early, it waits for the one after it. */
 async function beforeNextSegment({ store, shelf }: Recording): Promise<void> {
   const count = async () => (await store.list(shelf.folder)).length;
   for (let seen = -1; seen !== (await count()); await sleep(intervalMs - 100)) {

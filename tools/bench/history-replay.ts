@@ -27,7 +27,7 @@ export async function measureReplay(around: Surroundings, runs: number): Promise
   }
 }
 
-/** The code of the recorder writes the segments, without waiting for the hour. */
+/** Stores an hour of history. The recorder's code writes the segments, without waiting for the hour. */
 async function storeOneHour(ground: RealGround, { load, recipients, store }: Surroundings): Promise<void> {
   const source = new Recorded(ground, 'source', recipients);
   await source.start();

@@ -7,11 +7,11 @@ import type { Ground } from '../../test/support/e2e/scenario.ts';
 import { clusterName } from './manifests.ts';
 import { inNamespace, type LocalGround } from './trial.ts';
 
-/** For what creation has stirred up to end, and for the garbage to be collected. */
+/** The wait for the activity after the creation to end, and for the garbage to be collected. */
 const calmMs = 60_000;
 const minutes = 1;
 
-/** Memory is looked at so often meanwhile: one observation may be just before or just after garbage was collected. */
+/** How often memory is sampled: one sample may be just before or just after a garbage collection. */
 const looks = 12;
 const namespace = 'bench-idle';
 
@@ -24,7 +24,7 @@ interface Replica {
   readonly requestsPerMinute: number;
 }
 
-/** Of every replica of the operator, while nothing happens. */
+/** What each replica of the operator uses while nothing happens. */
 export interface Costs {
   readonly title: string;
   readonly replicas: readonly Replica[];
@@ -61,7 +61,7 @@ async function pagesOf({ api }: Ground): Promise<PagesByReplica> {
   return new Map(await Promise.all(pages));
 }
 
-/** Throws where a replica was not there all the while, or began anew: what it counted says nothing then. */
+/** Computes each replica's costs from a series of scrapes. Throws if one was absent or restarted: its counters mean nothing then. */
 export function replicasIn(seen: readonly PagesByReplica[], inMinutes: number): Replica[] {
   const names = [...(seen[0]?.keys() ?? [])].sort();
   for (const pages of seen) {

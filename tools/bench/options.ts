@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import { goneBenchmarks } from './gone.mjs';
 
 /**
- * In the order in which they run. An agent is measured before the local cluster starts, an idle operator is young, and the fleet leaves
+ * The benchmarks in run order. An agent is measured before the local cluster starts, an idle operator is young, and the fleet leaves
  * its clusters behind.
  */
 export const benchmarks = [
@@ -20,7 +20,7 @@ export const benchmarks = [
   'fleet',
 ] as const;
 
-/** It takes an hour, so it runs only if it is named. */
+/** Includes `standby`, which takes an hour and so runs only if it is named. */
 const known = [...benchmarks, 'standby'] as const;
 
 export type Benchmark = (typeof known)[number];
@@ -36,7 +36,7 @@ export interface BenchOptions {
   readonly gone: readonly string[];
   /** How often each comparison runs. Default: 3 times, and creation 7 times. */
   readonly runs?: number;
-  /** How long the copy of `standby` follows. Default: an hour. */
+  /** How long the standby cluster of `standby` follows. Default: an hour. */
   readonly minutes?: number;
   /** How many clusters `fleet` creates. Default: 300. */
   readonly clusters?: number;

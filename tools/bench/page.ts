@@ -58,7 +58,7 @@ export function tablesOf(all: readonly Figures[]): string {
   return [times, costs, amounts].filter((text) => text !== '').join('\n\n');
 }
 
-/** For a figure that is printed before its table is complete. */
+/** Formats a figure that is printed before its table is complete. */
 export const lineOf = ({ title, values, most }: Amount): string =>
   `${title}: ${spread(values, 1)}${most === undefined ? '' : `, target: at most ${most}`}`;
 
@@ -84,7 +84,7 @@ const costCells = ({ title, replicas }: Costs): readonly (readonly string[])[] =
     requestsPerMinute.toFixed(0),
   ]);
 
-/** Empty without rows. */
+/** Formats a Markdown table. Empty without rows. */
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return '';
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');

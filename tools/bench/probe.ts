@@ -38,7 +38,7 @@ async function probe(api: Api): Promise<Probed> {
 
 const notYet = new Error('not yet');
 
-/** Pods that stay. */
+/** The member Pods that are not terminating. */
 async function membersOf(api: Api): Promise<MemberPod[]> {
   const found = await api.list(pods, { namespace, labels: `${label(clusterName)},etcdoperator.dev/member` });
   return found.filter(({ metadata }) => metadata.deletionTimestamp === undefined);

@@ -1,4 +1,4 @@
-// Starts the probe inside the local cluster. Here is what the probe gets and what it answers.
+// Starts the probe inside the local cluster, and defines its input and result.
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -36,7 +36,7 @@ export interface Probed {
 
 const probe = fileURLToPath(new URL('probe.ts', import.meta.url));
 
-/** Resolves when all Pods are Ready as well. */
+/** Runs the probe on one task. Resolves when all Pods are Ready as well. */
 export async function probed(local: Cluster, task: ProbeTask): Promise<Probed> {
   const command = [process.execPath, '--disable-warning=ExperimentalWarning', probe, JSON.stringify(task)] as const;
   const { child, exited } = local.run(command, { stdio: ['ignore', 'pipe', 'inherit'] });

@@ -34,7 +34,7 @@ export async function measureRestore(ground: LocalGround, runs: number, report: 
   });
 }
 
-/** One MB each. Half is random, so compression saves about half. */
+/** Fills the database with values of one MB. Half of each is random, so compression saves about half. */
 async function fill(trial: LocalTrial): Promise<void> {
   const [member] = await memberPods(trial, saved);
   for (let key = 0; key < sizeMB; key += 1) {
@@ -52,7 +52,7 @@ async function restoreOnce(trial: LocalTrial): Promise<number> {
   return ms;
 }
 
-/** The next cluster has the same name. It would wait for these objects. */
+/** Waits until the Pods and PVCs are gone. The next cluster has the same name, and would wait for them. */
 async function ended(trial: LocalTrial): Promise<void> {
   await until('the Pods and PVCs of the deleted cluster to end', async () => {
     const left = [...(await memberPods(trial, clusterName)), ...(await memberClaims(trial, clusterName))];

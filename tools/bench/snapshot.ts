@@ -60,7 +60,7 @@ async function fill(place: Place): Promise<void> {
   }
 }
 
-/** One MB, of which half is random. So compression saves about half. */
+/** Writes a value of one MB, of which half is random. So compression saves about half. */
 async function put({ host }: Place, key: string): Promise<void> {
   const half = 500_000;
   const value = Buffer.concat([randomBytes(half), Buffer.alloc(half, 'a text ')]).toString('base64');

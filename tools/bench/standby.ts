@@ -1,4 +1,4 @@
-// The benchmark `standby`: three members follow three others under writes. Then the source is fenced, both are compared, and the copy takes over.
+// The benchmark `standby`: three members follow three others under writes. Then the source is fenced, both are compared, and the standby takes over.
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -53,7 +53,7 @@ export async function measureStandby(minutes: number, report: (line: string) => 
   ];
 }
 
-/** Resolves to how far the copy was behind at most, in milliseconds. */
+/** Polls until `end`, and resolves to the standby's largest lag in milliseconds. */
 async function follow(move: Move, end: number): Promise<number> {
   let most = 0;
   for (; performance.now() < end; await sleep(1_000)) {
@@ -64,7 +64,7 @@ async function follow(move: Move, end: number): Promise<number> {
   return most;
 }
 
-/** By the clock, whatever the answers take. */
+/** Writes at a fixed rate, however long the responses take. */
 function write(move: Move) {
   const acknowledged = { count: 0, revision: 0n, time: 0 };
   const connection = new Connection(move.source, undefined);

@@ -14,7 +14,7 @@ import type { By } from './probing.ts';
 
 type Report = (line: string) => void;
 
-/** Only a local cluster has programs inside that can dial Pods. */
+/** A test environment with a local cluster. Only that can run programs inside that dial Pods. */
 export interface LocalGround extends Ground {
   readonly local: Cluster;
 }
@@ -54,7 +54,7 @@ export async function inNamespace<T>(
   }
 }
 
-/** The checks run after every end, because they also restore nodes and processes for the next run. Throws the first failure. */
+/** Runs `run`, then the checks. They run after a failure too, because they also restore nodes and processes. Throws the first failure. */
 export async function withChecks<T>(run: () => Promise<T>, checks: readonly (() => Promise<void>)[]): Promise<T> {
   const ran = await Promise.allSettled([run()]);
   const ends: PromiseSettledResult<unknown>[] = [...ran];
@@ -71,7 +71,7 @@ export async function written<T extends ComparedTrial>(trial: T): Promise<T & { 
   return { ...trial, writer: await startWriter(trial, clusterName, { rate: 200, ...endpoint }) };
 }
 
-/** Nothing is left to do for the operator, or for Kubernetes where the cluster is made by hand. */
+/** Waits until nothing is left to do for the operator, or for Kubernetes where the cluster is made by hand. */
 export async function atRest(trial: ComparedTrial): Promise<void> {
   if (trial.by === 'operator') {
     await settled(trial, clusterName);

@@ -9,7 +9,7 @@ import { checkout } from './catalog.mjs';
 const requireBanner = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
 
 /**
- * Files of their own, because most operators need neither. The first one is loaded only where there is a kubeconfig, and the second one only to
+ * Modules in files of their own, because most operators need neither. The first one is loaded only where there is a kubeconfig, and the second one only to
  * issue certificates.
  */
 const apart = ['src/kube/access-kubeconfig.ts', 'src/pki/x509.ts'];
@@ -26,7 +26,7 @@ const keepApart: Plugin = {
 /** The clients of the stores are files of their own in this folder, because an agent loads only the one that it uses. */
 const agentParts = 'agent';
 
-/** Writes main.js, the files apart, agent.js with its parts, LICENSES.txt and packages/ into the folder. Resolves to the folders of the packages in them. */
+/** Writes main.js, the lazy modules, agent.js with its parts, LICENSES.txt and packages/ into the folder. Resolves to the folders of the packages in them. */
 export async function bundleOperator(
   folder: string,
   entry: string = join(checkout, 'src/main.ts'),
@@ -87,7 +87,7 @@ export function packageFolders(inputs: readonly string[]): string[] {
   return [...new Set(folders)].sort();
 }
 
-/** `folders`: of packages, relative to the checkout. */
+/** The licence texts of this project and of these packages. `folders`: of packages, relative to the checkout. */
 export async function licencesOf(folders: readonly string[]): Promise<string> {
   const parts = await Promise.all(folders.map(licenceOf));
   return [await readFile(join(checkout, 'LICENSE'), 'utf8'), ...parts].join(`\n${'-'.repeat(80)}\n\n`);

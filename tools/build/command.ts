@@ -10,7 +10,7 @@ export interface LongCommand {
   readonly onLine: (line: string) => void;
 }
 
-/** Resolves when the command ended well. */
+/** Runs the command, and passes on each line of its output. Rejects unless it exits with 0. */
 export async function runAndRead(command: readonly string[], { cwd, env, onLine }: LongCommand): Promise<void> {
   const [file = '', ...args] = command;
   const child = spawn(file, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });

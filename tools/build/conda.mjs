@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { isExecutable, onPath } from '../preflight/path.mjs';
 
-/** Its installer makes micromamba a function of the shell, and names the program in MAMBA_EXE. */
+/** The path of micromamba, if installed. Its installer makes it a function of the shell, and names the program in MAMBA_EXE. */
 export function micromamba() {
   return [...onPath('micromamba'), process.env['MAMBA_EXE'] ?? ''].find(isExecutable);
 }

@@ -23,7 +23,7 @@ export interface Descriptor {
   readonly size: number;
 }
 
-/** In pieces, because a layer of some hundred megabytes is never copied into one. */
+/** A blob with its descriptor. In pieces, so that a layer of some hundred megabytes is never copied into one buffer. */
 export interface Content extends Descriptor {
   readonly pieces: readonly Buffer[];
 }
@@ -87,7 +87,7 @@ export async function writeImage({ reference, files, ...settings }: ImageSpec, f
   return path;
 }
 
-/** Not compressed: another version of a compressor would change the digest. */
+/** Builds a tar layer. Not compressed: another version of a compressor would change the digest. */
 export async function layerOf(files: readonly ImageFile[]): Promise<Content> {
   return contentOf(
     'application/vnd.oci.image.layer.v1.tar',

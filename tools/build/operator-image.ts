@@ -1,5 +1,5 @@
-// The operator's image, said once: what lies where, who runs it and how. A test compares the Dockerfile with it.
-// The base has Node and its libraries: a public image in a release, this machine's files on the local cluster.
+// The one definition of the operator's image: its files, user and entrypoint. A test compares the Dockerfile with it. The base has Node and its libraries: a
+// public image in a release, this machine's files on the local cluster.
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ export const nodePath = '/nodejs/bin/node';
 /** Small young generations cost some speed, and save memory. With room, the operator takes more (src/process/heap.ts). */
 const memoryFlag = '--max-semi-space-size=2';
 
-/** No shell, nothing written to the root file system, and a user that no file belongs to. */
+/** The image's entrypoint, environment and user. No shell, nothing written to the root file system, and a user that no file belongs to. */
 export const operatorSettings: Required<Omit<ImageSettings, 'command'>> = {
   entrypoint: [nodePath, memoryFlag, '/app/main.js'],
   // One arena of malloc instead of one for each thread.

@@ -1,4 +1,4 @@
-// Tells how far a row of builds is: the share of the whole, and the time that is left. It knows what `go build -v` writes, nothing else.
+// Reports the progress of a series of builds: the percentage, and the time left. It understands only the output of `go build -v`.
 
 const showEveryMs = 10_000;
 /** What a build writes when it has the lock that it may have waited for. */
@@ -6,7 +6,7 @@ export const lockHad = 'lock: had';
 
 /** Packages that two free cores compile in a second. The measured speed replaces this figure while the builds go on. */
 const usualSpeed = 8;
-/** The usual speed counts as much as this many compiled packages. */
+/** The default speed counts as much as this many compiled packages. */
 const usualWeight = 150;
 
 export interface Build {

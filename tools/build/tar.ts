@@ -10,7 +10,7 @@ export interface TarEntry {
 
 const blockSize = 512;
 
-/** The archive as pieces, ready to be hashed and written one after the other. */
+/** Builds a tar archive as pieces, ready to be hashed and written one after the other. */
 export function tar(entries: readonly TarEntry[]): Buffer[] {
   return [...entries.flatMap(entryPieces), Buffer.alloc(2 * blockSize)];
 }

@@ -7,7 +7,7 @@ import { insideKubeconfig } from './layout.ts';
 
 const folder = new URL('addons/', import.meta.url);
 
-/** Of each image, by its name, and of what differs between runs. */
+/** The values of the placeholders: each image by its name, and what differs between runs. */
 export type AddonValues = Readonly<Record<string, string>>;
 
 /** All addons as one YAML text; `{{name}}` becomes the value of that name. */

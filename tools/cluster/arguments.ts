@@ -1,4 +1,4 @@
-// What the words after `npm run cluster --` mean. Pure; cli.ts does what they ask for, tools/help.mjs explains them.
+// Parses the arguments of `npm run cluster --`. Pure; cli.ts does what they ask for, tools/help.mjs explains them.
 import { defaultName, nameMistake } from './names.ts';
 
 const plain = ['up', 'down', 'status'] as const;
@@ -12,7 +12,7 @@ export type Invocation =
   | { readonly kind: 'plain'; readonly command: Plain; readonly name: string }
   | { readonly kind: 'wordy'; readonly command: Wordy; readonly name: string; readonly words: readonly string[] };
 
-/** `--name` and `--help` are ours up to the first word that belongs to kubectl or to the command to run. */
+/** Parses the command line. `--name` and `--help` are ours up to the first argument that belongs to kubectl or to the command to run. */
 export function parseArguments(argv: readonly string[]): Invocation {
   const before = takeOptions(argv);
   const [command = '', ...others] = before.rest;

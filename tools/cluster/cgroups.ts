@@ -10,7 +10,7 @@ import type { Found } from './settings.ts';
 
 const controllers = ['cpuset', 'cpu', 'io', 'memory', 'hugetlb', 'pids'];
 
-/** A kubelet wants its root to be there, in every hierarchy (v2 has one), with every controller handed down to it. */
+/** Creates each kubelet's root cgroup. It must exist in every hierarchy (v2 has one), with every controller delegated to it. */
 export async function makeCgroups(run: string, found: Found): Promise<void> {
   const hierarchies = found.cgroup === 'v2' ? [cgroupMount] : await subfolders(cgroupMount);
   for (const hierarchy of hierarchies) {

@@ -1,4 +1,4 @@
-// Finds the processes of a container, wherever this process looks from, so that faults can be played on them.
+// Finds the processes of a container, from the host or from inside a run, so that faults can be injected.
 import { readdirSync, readFileSync } from 'node:fs';
 
 import { sendSignal } from './enter.ts';

@@ -54,7 +54,7 @@ async function status(name: string): Promise<number> {
   return found === undefined ? 1 : 0;
 }
 
-/** Each word is an image of ours, which is built where it is missing, or the path of an archive. */
+/** Loads images on every node. Each argument is an image of ours, which is built if missing, or the path of an archive. */
 async function load(cluster: Cluster, words: readonly string[]): Promise<number> {
   for (const word of words) {
     const ours = imageNames.find((name) => name === word);

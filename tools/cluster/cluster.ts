@@ -1,5 +1,5 @@
-// A running local cluster in the hands of tests, demo and benchmark: start or attach, then everything that can be done
-// with it. Works alike on the host and inside the run (in a command that `run` started), except that only the host ends it.
+// The handle on a running local cluster, for tests, demo and benchmark: start or attach, then everything that can be done with it. Works alike on the host
+// and inside the run (in a command that `run` started), except that only the host ends it.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -24,20 +24,20 @@ export interface Cluster {
   /** For what `run` starts; it has KUBECONFIG set to this already. */
   readonly insideKubeconfig: string;
   readonly kubectlPath: string;
-  /** Standard output; throws with kubectl's words. Killed after so many seconds: 60 unless said. */
+  /** Runs kubectl and resolves to its standard output; throws with its error output. Killed after `seconds`, by default 60. */
   kubectl(args: readonly string[], options?: { input?: string; seconds?: number }): Promise<string>;
   /** A command in the run's namespaces, where Pod and Service addresses can be dialled and cluster DNS answers. */
   run(command: readonly [string, ...string[]], options?: RunOptions): InsideProcess;
   /** Puts the images of an OCI archive on every node. */
   loadImage(archive: string): Promise<void>;
-  /** Pulls the node's cable: it runs on, but reaches nobody. Not node1, through which `run` reaches Services. */
+  /** Disconnects the node from the network: it runs on, but reaches nobody. Not node1, through which `run` reaches Services. */
   cutNode(node: string): Promise<void>;
   joinNode(node: string): Promise<void>;
   /** A signal for a program of the run, for example `kubelet-node2`; one that dies is started again after a second. */
   signal(component: string, signal: NodeJS.Signals): Promise<void>;
   /** A signal for the processes of a Pod's containers, past every handler Kubernetes has. Throws when none runs. */
   signalPod(pod: PodProcesses, signal: NodeJS.Signals): Promise<void>;
-  /** Finds those processes, so that a signal can be sent at a moment's notice. Throws when none runs. */
+  /** Finds those processes in advance, so that a signal can later be sent without delay. Throws when none runs. */
   aimAtPod(pod: PodProcesses): Promise<(signal: NodeJS.Signals) => void>;
   /** Ends everything and removes the run's folder. */
   stop(): Promise<void>;

@@ -18,7 +18,7 @@ export interface ComponentRecord {
   readonly restarts: number;
 }
 
-/** A component's end or mistake, with the lines that say why. */
+/** A component exited or failed. The message ends with the tail of its log. */
 export class ComponentError extends Error {
   readonly component: string;
 

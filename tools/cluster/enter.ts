@@ -13,7 +13,7 @@ export interface RunOptions {
   readonly cwd?: string;
 }
 
-/** A command inside a run. Signal it by `kill`: a signal to `child` itself would only reach the door it went through. */
+/** A command inside a run. Signal it by `kill`: a signal to `child` itself would only reach nsenter. */
 export interface InsideProcess {
   readonly child: ChildProcess;
   kill(signal: NodeJS.Signals): void;
@@ -29,7 +29,7 @@ export function enterCommand(init: number, cwd: string, command: readonly string
   return ['setpriv', ...diesWithParent, ...door, 'setpriv', ...diesWithParent, '--', ...command];
 }
 
-/** `init` undefined: we are inside already. */
+/** Starts a command in the namespaces of the process `init`. Undefined `init`: this process is inside already. */
 export function runInside(init: number | undefined, command: readonly string[], options: RunOptions): InsideProcess {
   const cwd = options.cwd ?? process.cwd();
   const [file = '', ...args] = init === undefined ? command : enterCommand(init, cwd, command);

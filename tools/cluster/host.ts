@@ -1,4 +1,4 @@
-// What a local cluster needs of the machine: looks at it and switches on what is merely not loaded. Installs nothing.
+// Checks what a local cluster needs of the machine, and loads missing kernel modules. Installs nothing.
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -15,13 +15,13 @@ export function findHost(): Found {
   };
 }
 
-/** Whether a process, told of by its /proc/PID/status, may use a capability, given by its number. */
+/** Whether a process has a capability, from the text of its /proc/PID/status and the capability's number. */
 export function holds(status: string, capability: bigint): boolean {
   const effective = /^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0';
   return ((BigInt(`0x${effective}`) >> capability) & 1n) === 1n;
 }
 
-/** Ends with a sentence when this machine can't carry a cluster. */
+/** Loads the kernel modules. Throws a message for the user if this machine can't run a cluster. */
 export async function prepareHost(): Promise<void> {
   if (process.platform !== 'linux') {
     throw new Error('the local cluster needs Linux: its nodes are network namespaces');

@@ -41,7 +41,7 @@ export async function ensureImageStore({ folder, imageStore, images }: RunConfig
   await keepNewest(imageStore);
 }
 
-/** Before the node's containerd starts. */
+/** Hard-links the image store into a node's folder. Must run before the node's containerd starts. */
 export async function giveImages(
   { folder, imageStore }: Pick<RunConfig, 'folder' | 'imageStore'>,
   node: ClusterNode,
@@ -77,7 +77,7 @@ async function fillStore(folder: string, root: string, images: RunConfig['images
   await ended;
 }
 
-/** As after a pull from a registry. Kubelets report the digest only then, and find the image by its digest. */
+/** Tags an image with its digest, as a pull from a registry does. Only then do kubelets report the digest, and find the image by it. */
 async function nameByDigest(reference: string): Promise<void> {
   const images = ['--address', socket, '--namespace', 'k8s.io', 'images'];
   const listed = await exec('ctr', [...images, 'ls', `name==${reference}`]);

@@ -1,4 +1,4 @@
-// What a cluster may be called, and what it is called when nobody says.
+// Valid names of a local cluster, and the default name.
 
 export const defaultName = 'default';
 

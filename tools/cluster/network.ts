@@ -1,4 +1,4 @@
-// The wires of a run: a bridge, one network namespace per node, and routes for Pods and Services.
+// The network of a run: a bridge, one network namespace per node, and routes for Pods and Services.
 // What is to be done is a pure list for `ip -batch`; applyNetwork does it. Nothing here leaves the run's own namespace.
 import { exec } from './exec.ts';
 import { bridge, nodes, serviceRange, type ClusterNode } from './layout.ts';
@@ -23,7 +23,7 @@ export async function applyNetwork(): Promise<void> {
   for (const node of nodes) await exec('nsenter', [`--net=${node.netns}`, 'sh', '-c', forwarding]);
 }
 
-/** A cut node keeps running but reaches nobody and is reached by nobody. */
+/** The command that connects or disconnects a node. A disconnected node keeps running, but reaches nobody and is reached by nobody. */
 export function linkCommand(node: ClusterNode, state: 'up' | 'down'): [string, ...string[]] {
   return ['ip', 'link', 'set', node.link, state];
 }

@@ -1,4 +1,4 @@
-// What the one who starts a run and the run's keeper tell each other. Types only.
+// The configuration and messages between the process that starts a run and the run's keeper. Types only.
 import type { Programs } from './control-plane.ts';
 import type { Found, Settings } from './settings.ts';
 

@@ -35,7 +35,7 @@ export async function readRun(name: string): Promise<RunRecord | undefined> {
   return record;
 }
 
-/** Makes the run's folder our own in one step; false when someone else holds it. */
+/** Claims the run's folder atomically; false when another process holds it. */
 export async function claimRun(name: string): Promise<boolean> {
   await mkdir(runsFolder(), { recursive: true });
   const unfinished = await mkdtemp(join(runsFolder(), `.${name}-`));
@@ -97,7 +97,7 @@ export async function endProcesses(name: string, { init, owner }: RunRecord): Pr
   );
 }
 
-/** Removes what runs left whose outer process is gone; tells their names. */
+/** Removes the remains of runs whose outer process is gone, and returns their names. */
 export async function sweep(): Promise<string[]> {
   const swept: string[] = [];
   const entries = await readdir(runsFolder()).catch(() => []);

@@ -1,5 +1,5 @@
-// What kubelet, containerd and kube-proxy must be told about the machine they run on. Pure: the same finding gives the
-// same settings. It does not look at the machine (host.ts does) and writes no file (node.ts does).
+// The settings of kubelet, containerd and kube-proxy that depend on the machine. Pure: the same host facts give the same settings. It does not inspect the
+// machine (host.ts does) and writes no file (node.ts does).
 
 export interface Found {
   readonly cgroup: 'v1' | 'v2';

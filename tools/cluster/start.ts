@@ -1,4 +1,4 @@
-// Starts a run: supplies, folder, namespaces, keeper; passes the keeper's progress on and returns when the cluster is up.
+// Starts a run: programs and images, folder, namespaces, keeper; passes the keeper's progress on and returns when the cluster is up.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
@@ -117,7 +117,7 @@ function spawnKeeper(folder: string): ChildProcess {
   return outer;
 }
 
-/** Resolves when the keeper says that the cluster is ready, fails with its words when it isn't to be. */
+/** Reports the keeper's progress. Resolves when the cluster is ready, and rejects with the keeper's message if the boot fails. */
 function followKeeper(outer: ChildProcess, report: (line: string) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     const deadline = setTimeout(

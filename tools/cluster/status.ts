@@ -70,7 +70,7 @@ function memoryOf(proc: string): number {
   return Number(/^Pss:\s+(\d+) kB/m.exec(read(join(proc, 'smaps_rollup')))?.[1] ?? 0) * 1024;
 }
 
-/** A process may end while we look. */
+/** Reads a file of /proc. Empty if the process has ended meanwhile. */
 function read(path: string): string {
   try {
     return readFileSync(path, 'utf8');

@@ -1,9 +1,9 @@
-// Waiting for a state that nothing announces: looks again and again until a deadline, then says what was missing.
+// Polls for a state that nothing announces, until a deadline; then says what was missing.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const pauseMs = 100;
 
-/** The first value that is not undefined. A probe that throws means "not yet", and its words are told at the deadline. */
+/** Polls until `probe` returns a value. A probe that throws means "not yet", and its message is reported at the deadline. */
 export async function until<T>(what: string, seconds: number, probe: () => Promise<T | undefined>): Promise<T> {
   const deadline = Date.now() + seconds * 1000;
   for (;;) {

@@ -18,7 +18,7 @@ function understood(file: string, text: string) {
   }
 }
 
-/** A relative path means where the user is: npm itself starts commands in the checkout. */
+/** Reads the file, or standard input for `-`. A relative path starts at the user's folder: npm itself starts commands in the checkout. */
 function read(file: string): string {
   const path = file === '-' ? 0 : resolve(process.env['INIT_CWD'] ?? '.', file);
   try {

@@ -89,13 +89,13 @@ function steps(options: TestOptions, choice: Choice, others: readonly string[]):
   return [...checkSteps(false), ...(all === true ? [mutants] : []), contracts.flat(), ...rest];
 }
 
-/** No step without files: Jest would then run all tests. */
+/** The step that runs these contract tests. None without files: Jest would then run all tests. */
 function contract(name: string, files: readonly string[], workers: number, env: NodeJS.ProcessEnv = {}): Step[] {
   const run = () => runJest(files, [`--maxWorkers=${workers}`, '--runTestsByPath'], env);
   return files.length === 0 ? [] : [{ name, run }];
 }
 
-/** Of the whole path, of which the part before the checkout is nobody's choice. */
+/** A path pattern for the tests outside test/contract with this name. The checkout's own path must not match. */
 function unitTestsWith(name: string): string {
   return `${literally(checkout)}(?=test/(?!contract/)).*${literally(name)}`;
 }

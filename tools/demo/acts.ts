@@ -1,5 +1,4 @@
-// What the demo does to the cluster, chapter by chapter: created, written to, grown, hurt, and proven. Each command is one that the user
-// could have typed.
+// The chapters of the demo: create a cluster, write to it, scale it, break it, and verify the data. Each command is one that the user could have typed.
 import { join } from 'node:path';
 import { getCluster, settled } from '../../test/support/e2e/etcdcluster.ts';
 import { pods } from '../../test/support/e2e/kinds.ts';
@@ -92,7 +91,7 @@ function figures({ acknowledged, maybe, longestGap }: Progress): string {
   return `${acknowledged.toLocaleString('en')} writes acknowledged, ${maybe} maybe, longest gap ${longestGap.ms} ms`;
 }
 
-/** `really` is what is run where the user would type less. */
+/** Shows a kubectl command and runs it. `really` is what is run where the user would type less. */
 async function run(trial: Trial, screen: Screen, words: readonly string[], really = words): Promise<void> {
   screen.command(`kubectl -n ${trial.namespace} ${words.join(' ')}`);
   await trial.kubectl(['--namespace', trial.namespace, ...really]);

@@ -22,7 +22,7 @@ export interface DemoOptions {
   readonly existing?: Images | undefined;
 }
 
-/** Throws with a sentence for what it does not understand. */
+/** Parses the arguments. Throws a message for the user if one is invalid. */
 export function parseDemoOptions(args: readonly string[]): DemoOptions {
   const options = { keep: { type: 'boolean' }, record: { type: 'boolean' }, ...existingOptions } as const;
   const { values } = parseArgs({ args: [...args], options });
@@ -83,7 +83,7 @@ function groundFor({ existing, keep }: DemoOptions, screen: Screen): Promise<Own
   });
 }
 
-/** An earlier demo that was kept, or something of somebody's, may have the plain name. */
+/** Creates the namespace `demo`, or one with a random suffix: a kept demo, or somebody else, may have that name. */
 async function newNamespace({ api }: OwnedGround): Promise<string> {
   const another = `demo-${randomBytes(2).toString('hex')}`;
   return makeNamespace(api, 'demo').then(

@@ -1,5 +1,5 @@
-// The terminal as the demo uses it: chapters, lines with the seconds since their chapter began, and one line at the bottom that lives.
-// Colours, wrapping and the living line only where a person looks on; in a file each line is whole.
+// The demo's terminal output: chapters, lines with the seconds since their chapter began, and a status line at the bottom that updates in place. Colours,
+// wrapping and the status line only on a TTY; in a file each line is whole.
 import { styleText } from 'node:util';
 
 type Style = Parameters<typeof styleText>[0];
@@ -23,6 +23,7 @@ export interface StoryLine {
 
 /** Where the words of a story line begin: after the time, the members and the subject. */
 const subjectAt = 18;
+/** The column where the message of a story line begins: after the time, the members and the subject. */
 const wordsAt = 41;
 
 export class Screen {
@@ -78,7 +79,7 @@ export class Screen {
     this.#write(words);
   }
 
-  /** The line at the bottom, replaced in place; empty words take it away. */
+  /** Replaces the status line at the bottom; an empty text removes it. */
   live(words: string): void {
     if (!this.#out.isTTY) return;
     this.#live = words === '' ? '' : this.#style('dim', `   ${words}`.slice(0, this.#out.columns - 1));

@@ -1,11 +1,11 @@
-// Tells what happens to an EtcdCluster, from a watch of its status: each new plan in its own words, and who leads.
+// Prints what happens to an EtcdCluster, from a watch of its status: the message of each new plan, and leader changes.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { EtcdClusterStatus, PlanStatus } from '../../src/crd/schema/etcdcluster.ts';
 import { etcdClusters } from '../../test/support/e2e/kinds.ts';
 import type { Trial } from '../../test/support/e2e/scenario.ts';
 import type { Screen, StoryLine } from './screen.ts';
 
-/** Tells until it is disposed of. */
+/** Prints the status changes until it is disposed of. */
 export function narrate({ api, namespace }: Trial, screen: Screen): AsyncDisposable {
   let before: EtcdClusterStatus | undefined;
   return repeated(async (ended) => {
@@ -37,7 +37,7 @@ export function repeated(work: (ended: AbortSignal) => Promise<void>): AsyncDisp
 
 type Status = Partial<EtcdClusterStatus> | undefined;
 
-/** None if nothing has changed that a person would notice. */
+/** The lines for a status change. None if nothing has changed that a person would notice. */
 export function linesBetween(
   before: Status = {},
   { plan, leader, membersReady: members = '' }: Status = {},
@@ -53,6 +53,6 @@ export function linesBetween(
   return lines;
 }
 
-/** A message begins with what matters. Details of members follow after semicolons, and change often. */
+/** A plan's kind, reason and the start of its message. Details of members follow after semicolons, and change often. */
 const gistOf = (plan: PlanStatus | undefined): string =>
   [plan?.kind, plan?.reason, plan?.message.split('; ')[0]].join();

@@ -2,7 +2,7 @@
 // Why: docs/decisions/0026-crds-in-the-chart.md
 import { group } from '../../src/crd/kinds.ts';
 
-/** By path. `text`: the CRD as YAML. `note`: the first line of each file. */
+/** The files of one CRD in both charts, by path. `text`: the CRD as YAML. `note`: the first line of each file. */
 export function chartFiles(plural: string, text: string, note: string): readonly [string, string][] {
   const withMetadata = (annotations: string, labels: string): string =>
     text.replace(

@@ -29,7 +29,7 @@ import { valuesPage } from './values.ts';
 
 const note = '# Generated from src/crd by `npm run check -- --write`. Change it there.\n';
 
-/** By path from the top of the checkout. */
+/** The content of every generated file, by its path from the top of the checkout. */
 export function generatedFiles(): Map<string, string> {
   const definitions = {
     etcdclusters: etcdClusterCrd(),
@@ -63,7 +63,7 @@ export function generatedFiles(): Map<string, string> {
   ]);
 }
 
-/** At its start, the operator looks for these fields in the installed CRDs. */
+/** Generates the list of fields that the operator looks for in the installed CRDs at its start. */
 function fieldList(schemas: Readonly<Record<OurPlural, TSchema>>): string {
   const lists = Object.entries(schemas).map(([plural, schema]) => {
     const plain: Schema = JSON.parse(JSON.stringify(schema));
@@ -73,13 +73,13 @@ function fieldList(schemas: Readonly<Record<OurPlural, TSchema>>): string {
   return `${note.replace('#', '//')}export const fields = {\n${lists.join('')}} as const;\n`;
 }
 
-/** The operator does not load the schemas, so it gets their defaults as data. */
+/** Generates the spec's defaults as data, because the operator does not load the schemas. */
 function defaultList(spec: TSchema): string {
   const found = JSON.stringify(defaultsOf(JSON.parse(JSON.stringify(spec))), undefined, 2);
   return `${note.replace('#', '//')}export const specDefaults = ${found};\n`;
 }
 
-/** Undefined if the schema has no default at any depth. */
+/** The tree of a schema's defaults. Undefined if it has none at any depth. */
 function defaultsOf({ default: value, properties = {}, items }: Defaults): object | undefined {
   const inner = Object.entries(properties).map(([name, schema]) => [name, defaultsOf(schema)]);
   return unlessEmpty({

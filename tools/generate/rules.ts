@@ -36,7 +36,7 @@ const importsOf = (file: string): readonly string[] =>
 
 const nameOf = (test: string): string => basename(test, '.test.ts');
 
-/** The tests of a rule are those that import it. The ones with its name come first. */
+/** A table row for each rule, with the tests that import it. The ones with its name come first. */
 function testRows(): readonly string[] {
   const imports = [...importsOfTests()];
   return [...rules, ...asideRules].map((rule) => {

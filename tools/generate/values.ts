@@ -19,7 +19,7 @@ The options of the Helm chart. Set one with \`--set replicas=1\`, or several in 
 ${rowsOf(parse(text), commentsIn(text)).join('')}`;
 }
 
-/** By the path of the value. A value that is itself a comment, such as \`# clusterRead: true\`, has no default. */
+/** The comment above each value, by its path. A value that is itself a comment, such as `# clusterRead: true`, has no default. */
 function commentsIn(text: string): ReadonlyMap<string, string> {
   const comments = new Map<string, string>();
   const path: string[] = [];

@@ -14,13 +14,13 @@ export interface Alert {
   readonly mitigation: string;
 }
 
-/** The labels of Pods are left out, so that an alert continues when its namespace moves to another replica of the operator. */
+/** A metric by cluster. Pod labels are left out, so that an alert continues when its namespace moves to another replica of the operator. */
 const clusters = (metric: string): string => `max by (namespace, name) (etcd_operator_cluster_${metric})`;
 
 const hibernated = `${clusters('wanted_members')} == 0`;
 const pausedOrDeleted = clusters('status{phase=~"Paused|Deleting"}');
 const deleted = clusters('status{phase="Deleting"}');
-/** Not during a switch: then the source accepts no writes either. */
+/** Standby clusters that copy or follow. Not during a switch: then the source accepts no writes either. */
 const copy = clusters('standby{phase=~"Copying|Following"}');
 const acceptsWrites = clusters('condition{type="Available", status="True"}');
 

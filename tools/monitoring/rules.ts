@@ -18,7 +18,7 @@ const ruleOf = ({ name, severity, expr, for: duration, summary, impact, diagnosi
   },
 });
 
-/** So that the pager shows a command to copy. */
+/** Replaces NAMESPACE and NAME with the alert's labels, so that the pager shows a command to copy. */
 const forThisCluster = (text: string): string =>
   text.replaceAll('NAMESPACE', '{{ $labels.namespace }}').replaceAll('NAME', '{{ $labels.name }}');
 
@@ -26,10 +26,10 @@ const groups = [{ name: 'etcd-operator', rules: alerts.map(ruleOf) }];
 
 const yaml = (value: unknown): string => `${note('#')}\n${stringify(value, { lineWidth: 0 })}`;
 
-/** For `rule_files` of Prometheus. */
+/** The alerts as a file for `rule_files` of Prometheus. */
 export const rulesFile = (): string => yaml({ groups });
 
-/** For the Prometheus operator. */
+/** The alerts as a PrometheusRule, for the Prometheus operator. */
 export const prometheusRule = (): string =>
   yaml({
     apiVersion: 'monitoring.coreos.com/v1',

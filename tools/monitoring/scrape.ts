@@ -17,7 +17,7 @@ interface Endpoint {
   readonly relabelings: readonly Relabeling[];
 }
 
-/** A ServiceMonitor selects a Service. Ours has the same labels as its Pods. */
+/** A PodMonitor or ServiceMonitor. The latter selects a Service; ours has the same labels as its Pods. */
 interface Monitor {
   readonly metadata: { readonly name: string; readonly namespace: string };
   readonly spec: {

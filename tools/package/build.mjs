@@ -30,7 +30,7 @@ export async function buildPackage() {
 }
 
 /**
- * A file of its own, because an older Node cannot load the command.
+ * The source of a command's launcher. A file of its own, because an older Node cannot load the command.
  * @param {string} name
  */
 const starterOf = (name) => `#!/usr/bin/env node

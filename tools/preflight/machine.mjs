@@ -1,3 +1,5 @@
+// Inspects the machine, refuses what it can't fix (before anything is installed or built) and installs missing Debian packages. What is needed and what the
+// answer is, is decided in needs.mjs.
 // @ts-check
 // Looks at the machine, refuses what it can't mend (before anything is installed or built) and installs missing Debian
 // packages. What is needed and what the answer is, is decided in needs.mjs.
@@ -14,7 +16,7 @@ import { onPath } from './path.mjs';
 import { Refusal } from './refusal.mjs';
 
 /**
- * Changes nothing on the machine. Returns the step that installs the missing Debian packages.
+ * Throws a Refusal if the machine lacks something. Changes nothing on it. Returns the step that installs the missing Debian packages.
  * @param {import('./needs.mjs').Needs} needs
  * @param {import('../help.mjs').Command} command
  */
@@ -45,7 +47,7 @@ export function machineCapabilities() {
   };
 }
 
-/** sudo drops /usr/local/go/bin from the PATH, and sbin is missing from that of many users. */
+/** Adds folders to the PATH: sudo drops /usr/local/go/bin, and sbin is missing for many users. */
 function completePath() {
   const folders = [...(process.env['PATH'] ?? '').split(delimiter), '/usr/local/go/bin', '/usr/sbin', '/sbin'];
   process.env['PATH'] = [...new Set(folders)].join(delimiter);
@@ -100,7 +102,7 @@ function place(path, neededGB) {
 }
 
 /**
- * A path is looked for as it is, a name on the PATH.
+ * Whether a program is installed. A path is looked for as it is, a name on the PATH.
  * @param {string} program
  */
 function isThere(program) {

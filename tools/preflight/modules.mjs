@@ -1,3 +1,5 @@
+// Installs the npm packages of the lockfile when node_modules holds something else. npm writes its own lockfile into node_modules last of all, and the two
+// are compared: so a second run costs nothing, and an interrupted one is repaired.
 // @ts-check
 // Installs the npm packages of the lockfile when node_modules holds something else. npm notes in node_modules what it has
 // installed, last of all: that note against the lockfile tells, so a second run costs nothing and a broken one is made good.
@@ -12,7 +14,7 @@ import { Refusal } from './refusal.mjs';
  * @typedef {{ packages?: Record<string, { version?: string, optional?: boolean }> }} Lockfile
  */
 
-/** An npm that started us passes its own options on, such as those of `npm install --global` or `npm pack --dry-run`. */
+/** Overrides the options that an npm which started us passes on, such as those of `npm install --global` or `npm pack --dry-run`. */
 const here = ['--no-global', '--location=project', '--no-dry-run', '--include=dev'];
 
 export function installModules() {

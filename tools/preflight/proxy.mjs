@@ -22,7 +22,7 @@ export function proxyEnvironment(env) {
 }
 
 /**
- * A proxy cannot reach a registry on this machine. Node understands `*` only as the whole list.
+ * Adds the loopback hosts to NO_PROXY: a proxy cannot reach a registry on this machine. Node understands `*` only as the whole list.
  * @param {string} hosts
  */
 function withLoopback(hosts) {

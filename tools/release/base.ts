@@ -51,14 +51,14 @@ export async function openBase(text: string, plainHttp = false): Promise<Base> {
   return { name: `${reference.registry}/${reference.repository}`, digest: index.digest, index, source };
 }
 
-/** Made for example by `skopeo copy --all docker://IMAGE oci:FOLDER`. */
+/** Reads images from a folder with an OCI layout, made for example by `skopeo copy --all docker://IMAGE oci:FOLDER`. */
 export function layout(folder: string): Source {
   const blob: Source['blob'] = async ({ mediaType, digest }) =>
     checked(contentOf(mediaType, [await readFile(join(folder, blobPath({ digest })))]), digest);
   return { blob, manifest: (digest) => blob({ mediaType: '', digest }) };
 }
 
-/** Throws where there is no image for Linux on this processor. */
+/** Reads the base image for Linux on this processor. Throws if there is none. */
 export async function readBase(
   { name, index, source }: Base,
   architecture: string,
@@ -79,7 +79,7 @@ export async function readBase(
   };
 }
 
-/** The index of an OCI layout can name another index. */
+/** Finds the manifest for Linux on this processor. Recursive: the index of an OCI layout can name another index. */
 async function find(
   source: Source,
   index: Content,

@@ -15,7 +15,7 @@ export interface ReleasedImage {
   readonly digest?: string | undefined;
 }
 
-/** One layer, which is the file that `helm install` takes. `github`: OWNER/NAME of the repository that publishes the chart. */
+/** The operator's chart as an OCI artifact, whose one layer is the file that `helm install` takes. `github`: OWNER/NAME of the publishing repository. */
 export async function packagedChart(image: ReleasedImage, github?: string): Promise<Artifact> {
   const texts = await textsOf('etcd-operator');
   texts.set('values.yaml', withImage(texts.get('values.yaml') ?? '', image));
@@ -58,7 +58,7 @@ function entryOf(path: string, text: string): TarEntry {
   return { path, mode: 0o644, content: { file: [Buffer.from(text)] } };
 }
 
-/** Where people find the project. The sources do not know that. */
+/** Adds the project's URLs to Chart.yaml. The sources do not know them. */
 export function withAddresses(about: string, github: string | undefined): string {
   if (github === undefined) return about;
   const home = `https://github.com/${github}`;
@@ -66,7 +66,7 @@ export function withAddresses(about: string, github: string | undefined): string
   return `${about}home: ${home}\nsources: ['${home}']\nicon: ${icon}\n`;
 }
 
-/** The values keep their comments. */
+/** Sets the image in values.yaml, and keeps the comments. */
 export function withImage(values: string, { repository, digest }: ReleasedImage): string {
   const document = parseDocument(values);
   document.setIn(['image', 'repository'], repository);

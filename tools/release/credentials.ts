@@ -17,7 +17,7 @@ interface DockerConfig {
   readonly credsStore?: string;
 }
 
-/** Undefined for a registry that needs no login. */
+/** The stored credentials of a registry. Undefined for one that needs no login. */
 export async function credentialsFor(registry: string): Promise<Credentials | undefined> {
   const { auths = {}, credHelpers = {}, credsStore } = await readConfig();
   // Docker Hub has kept the name of its first API.

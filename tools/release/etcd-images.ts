@@ -5,7 +5,7 @@ import type { Platform } from './base.ts';
 import { messageOf, pullManifest } from './pull.ts';
 import { readReference } from './reference.ts';
 
-/** The newest patch of each minor: the default version is one of them, and an upgrade passes the others. */
+/** Throws unless the newest patch of each minor is published: the default version is one of them, and an upgrade passes the others. */
 export async function verifyEtcdImages(repository: string, report: Report): Promise<void> {
   const faults: string[] = [];
   for (const [minor, { newest }] of Object.entries(minors)) {

@@ -32,7 +32,7 @@ export function propose(table: readonly string[], tags: readonly string[]): Prop
   };
 }
 
-/** Also of a version that the operator does not know. */
+/** The X.Y of a version, also of one that the operator does not know. */
 export function proposalInWords({ rows, newMinors, preReleases }: Proposal): string {
   const newer = rows.filter(hasNewer);
   return [

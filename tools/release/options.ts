@@ -20,7 +20,7 @@ export interface CommandOptions extends ReleaseOptions {
   readonly verify?: boolean | undefined;
 }
 
-/** Throws with a sentence for what it does not understand. */
+/** Parses the arguments. Throws a message for the user if one is invalid. */
 export function parseReleaseOptions(args: readonly string[], usualBase: string): CommandOptions {
   const { values } = parseArgs({ args: [...args], options });
   const { push, stage, base = usualBase, github, local, verify } = values;
@@ -40,7 +40,7 @@ export function parseReleaseOptions(args: readonly string[], usualBase: string):
   };
 }
 
-/** The push comes last, so a wrong name is refused here, before the build. */
+/** Validates the registry's name. The push comes last, so a wrong name is refused here, before the build. */
 function registryOf(text: string | undefined): string | undefined {
   const registry = text?.replace(/\/$/, '');
   if (registry !== undefined) readReference(`${registry}/etcd-operator`);

@@ -13,7 +13,7 @@ const repository = /(?<repository>[a-z0-9]+(?:[._/-]+[a-z0-9]+)*)/;
 const version = /(?::(?<tag>[\w.-]+))?(?:@(?<digest>sha256:[0-9a-f]{64}))?/;
 const pattern = new RegExp(`^${registry.source}/${repository.source}${version.source}$`);
 
-/** Throws where the registry is left out: there is no default. */
+/** Parses an image name. Throws if the registry is left out: there is no default. */
 export function readReference(text: string): Reference {
   const parts = pattern.exec(text)?.groups;
   if (parts === undefined) {

@@ -72,7 +72,7 @@ export class Repository implements Source {
     await this.#ask(place, { method: 'PUT', headers, body: Buffer.concat(pieces) });
   }
 
-  /** Throws when the registry refuses. */
+  /** Sends a request, and throws unless it succeeds. */
   async #ask(path: string | URL, request: RequestInit = {}): Promise<Response> {
     const url = new URL(path, this.#base);
     const answer = await this.#send(url, request);
@@ -80,7 +80,7 @@ export class Repository implements Source {
     return answer;
   }
 
-  /** Logs in when the registry asks for that. */
+  /** Sends a request. After a 401 it logs in and sends it again. */
   async #send(url: URL, request: RequestInit): Promise<Response> {
     const answer = await this.#sendOnce(url, request);
     if (answer.status !== 401) return answer;
@@ -101,7 +101,7 @@ export class Repository implements Source {
     });
   }
 
-  /** The value of the header Authorization. */
+  /** Answers an authentication challenge, and returns the value of the header Authorization. */
   async #logIn(challenge: string): Promise<string> {
     const basic = this.#credentials && basicOf(this.#credentials);
     if (!/^bearer /i.test(challenge)) {
@@ -120,7 +120,7 @@ export class Repository implements Source {
   }
 }
 
-/** Throws where the content is not what its name says. */
+/** Returns the content. Throws if it has another digest. */
 export function checked(content: Content, digest: string): Content {
   if (content.digest === digest) return content;
   throw new Error(`the content of ${digest} has the digest ${content.digest}`);
@@ -130,7 +130,7 @@ function basicOf({ username, password }: Credentials): string {
   return `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`;
 }
 
-/** Without the query, which can have a secret. */
+/** Method and URL for an error message. Without the query, which can have a secret. */
 function nameOf({ origin, pathname }: URL, { method = 'GET' }: RequestInit): string {
   return `${method} ${origin}${pathname}`;
 }

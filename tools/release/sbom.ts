@@ -24,7 +24,7 @@ export interface BaseImage {
   readonly digest: string;
 }
 
-/** The packages are named by their folders. */
+/** Builds the SBOM of the image. The packages are named by their folders. */
 export async function billOfMaterials(packages: readonly string[], base: BaseImage): Promise<object> {
   const [npm, ...first] = npmCommand();
   const args = [...first, 'sbom', '--sbom-format=cyclonedx', '--package-lock-only', '--include=dev'];
@@ -43,7 +43,7 @@ async function idOf(folder: string): Promise<string> {
 /** The libraries of the agent are `devDependencies`, so npm marks them as optional and for development. The image needs them. */
 const asRequired = (component: Component): Component => ({ ...component, scope: 'required', properties: [] });
 
-/** Without the parts of npm's document that differ from run to run: a time, a random number, and the name of the folder. */
+/** Keeps only the bundled packages, adds the base image, and drops what differs between runs: a time, a random number, the folder's name. */
 export function restricted(bill: Bill, packages: readonly string[], { name, digest }: BaseImage): Bill {
   const { component } = bill.metadata;
   const included = new Set([component['bom-ref'], ...packages]);

@@ -67,6 +67,7 @@ function listingOf(path: string): string {
   return `---\nsearch: false\n---\n# ${path}\n\n${fence}${extname(path).slice(1)}\n${text}\n${fence}\n`;
 }
 
+/** The path of a checkout file among the site's sources. */
 function copyOf(path: string): string {
   if (basename(path) === 'README.md') return join(dirname(path), 'index.md');
   if (isFolder(path)) return join(path, 'index.md');

@@ -13,7 +13,7 @@ const lineHeight = 20;
 const margin = 16;
 const width = Math.round(columns * fontSize * 0.602 + 2 * margin);
 
-/** By the code that switches them on. */
+/** The SVG styles, by the ANSI code that switches them on. */
 const styles: Readonly<Record<string, string>> = {
   '1': 'font-weight:600;fill:#fff',
   '31': 'fill:#ff8f87',

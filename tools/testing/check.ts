@@ -8,7 +8,10 @@ import type { Step, StepResult, Steps } from './stage.ts';
 
 const rewrite = 'To rewrite what can be: npm run check -- --write';
 
-/** With `write`, what is only badly formatted or out of date is rewritten first. Else nothing waits for the formatter, which takes one core. */
+/**
+ * The steps of `npm run check`. With `write`, bad formatting and outdated files are rewritten first. Else nothing waits for the formatter, which takes
+ * one core.
+ */
 export function checkSteps(write: boolean): Steps {
   const generated: Step = { name: 'generated', run: () => checkGenerated(write) };
   const others: readonly Step[] = [
@@ -26,7 +29,7 @@ function runUnit(write: boolean): Promise<StepResult> {
   return write ? runJest(tests, ['--updateSnapshot'], { UPDATE_GOLDEN: '1' }) : runJest(tests, ['--ci']);
 }
 
-/** Only what has changed is checked again. */
+/** Incremental: only what has changed is checked again. */
 const types = ['--project', '.', '--incremental', '--tsBuildInfoFile', 'node_modules/.cache/types.tsbuildinfo'];
 
 function format(write: boolean): readonly string[] {

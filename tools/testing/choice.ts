@@ -23,7 +23,7 @@ export interface Choice {
   readonly repeated: readonly string[];
 }
 
-/** A name finds tests of any level. Without `machine`, no test is skipped. */
+/** Selects the tests of a run. A name finds tests of any level. Without `machine`, no test is skipped. */
 export function choose(
   { only, all, existing }: TestOptions,
   tests: readonly ContractTest[],

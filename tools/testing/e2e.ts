@@ -1,4 +1,4 @@
-// The end-to-end stage: the ground, the scenarios in their lanes, a line for each, and the count.
+// The end-to-end stage: starts the test environments, runs the scenarios in their lanes, and reports a line for each and the count.
 import { attemptOn } from '../../test/support/e2e/attempt.ts';
 import { pace } from '../../test/support/e2e/pace.ts';
 import { calmFirst, runScenarios, troubleFirst, type Verdict } from '../../test/support/e2e/runner.ts';
@@ -12,7 +12,7 @@ import { indent, type StepResult } from './stage.ts';
 
 type Tell = (line: string) => void;
 
-/** What could not start counts as failed. */
+/** Runs the chosen scenarios. One that could not start counts as failed. */
 export async function runE2e(options: TestOptions, choice: Choice, tell: Tell): Promise<StepResult> {
   const verdicts: Verdict[] = [];
   const trouble = await runOn(options, choice, verdicts, tell).catch((error: unknown) => wordsOf(error));
@@ -22,7 +22,7 @@ export async function runE2e(options: TestOptions, choice: Choice, tell: Tell): 
   return { passed, failed: failed === 0 && trouble ? 1 : failed, words: words.join('\n') };
 }
 
-/** Clusters of our own work side by side: what waits much on one leaves the machine to the other. Each takes the next that waits. */
+/** Runs the scenarios on clusters side by side: one that mostly waits leaves the machine to the other. Each takes the next waiting scenario. */
 async function runOn(
   options: TestOptions,
   { scenarios: chosen, builds }: Choice,
@@ -44,7 +44,7 @@ async function runOn(
       running.push(runScenarios({ waiting, order, turn, attempt, tell: told }));
     }
   } finally {
-    // What runs is not to lose its ground because another could not be had.
+    // What runs is not to lose its environment because another could not be had.
     await Promise.all(running);
   }
 }
@@ -58,7 +58,7 @@ function groundFor({ existing }: TestOptions, builds: Choice['builds'], number: 
 
 /**
  * One for each cluster: in which order it takes scenarios. No second one is started for scenarios of one kind.
- * Troubles begin first, because they run one after another.
+ * Disruptive scenarios begin first, because they run one after another.
  */
 export function ordersFor({ existing }: TestOptions, chosen: readonly Scenario[]): readonly (readonly Lane[])[] {
   const calm = chosen.filter(({ lane }) => lane === 'calm').length;

@@ -1,4 +1,4 @@
-// The stage `mutants`: each saboteur runs in simulated clusters, and a judge has to notice it.
+// The stage `mutants`: each mutant runs in simulated clusters, and an invariant has to detect it.
 import { rules } from '../../src/controllers/cluster/plan.ts';
 import { saboteurs } from '../../test/simulation/mutants/all.ts';
 import type { Place } from '../../test/simulation/mutants/places.ts';
@@ -6,7 +6,7 @@ import { walk, type Saboteur } from '../../test/simulation/mutants/saboteur.ts';
 import type { StepResult } from './stage.ts';
 
 export interface MutantOptions {
-  /** Only saboteurs whose name contains this. */
+  /** Only mutants whose name contains this. */
   readonly only?: string | undefined;
 }
 
@@ -30,7 +30,7 @@ export async function runMutants({ only = '' }: MutantOptions, tell: (line: stri
   return { passed: trials.length - wrong.length, failed: wrong.length, words: wrong.join('\n') };
 }
 
-/** What the judges say about the real plan, they would also say about a saboteur. That would prove nothing. */
+/** Runs the real plan in a scenario. A violation there would also be reported for a mutant, and so prove nothing. */
 function withoutSaboteur(place: Place): Result {
   const { found, worlds } = walk(place, rules);
   const isRight = found.length === 0;

@@ -13,7 +13,7 @@ export interface TestOptions {
 
 const options = { only: { type: 'string' }, all: { type: 'boolean' }, ...existingOptions } as const;
 
-/** Throws with a sentence for what it does not understand. */
+/** Parses the arguments. Throws a message for the user if one is invalid. */
 export function parseTestOptions(args: readonly string[]): TestOptions {
   const { values } = parseArgs({ args: [...args], options });
   const only = values.only?.replace(/^\.\//, '');

@@ -11,7 +11,7 @@ export interface StepResult extends Count {
   readonly words: string;
 }
 
-/** Those in a list of their own run side by side. */
+/** Steps in order. Those in a nested list run concurrently. */
 export type Steps = readonly (Step | readonly Step[])[];
 
 /** Runs steps one after another, also after one that failed; a step that throws has failed. Tells each one's time, and all again at the end. */

@@ -1,4 +1,4 @@
-// Counts what passed and failed over all stages of a run, and words it. The last line is for machines as well: `N passed, N failed`.
+// Counts what passed and failed over all stages of a run, and formats it. The last line is for machines as well: `N passed, N failed`.
 
 export interface Count {
   readonly passed: number;
@@ -34,7 +34,7 @@ export interface JestResult {
   }[];
 }
 
-/** What was skipped proves nothing, so it counts as failed; so does a file that could not be run. */
+/** Counts Jest's results. A skipped test proves nothing, so it counts as failed; so does a file that could not be run. */
 export function countOfJest(result: JestResult): Count {
   const { numFailedTests, numPendingTests, numTodoTests, numRuntimeErrorTestSuites } = result;
   return {

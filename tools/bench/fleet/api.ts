@@ -6,7 +6,7 @@ import type { Kind, KubeObject } from '../../../src/kube/objects.ts';
 import { ApiError, callsOver, type Api, type Stored } from '../../../test/support/e2e/api.ts';
 import { apiserver, pki } from '../../cluster/layout.ts';
 
-/** Each one has its own connections, and its own line of requests that wait for them. */
+/** Creates an API client. Each has its own connections, and its own queue of requests that wait for them. */
 export function directApi(): Api {
   const read = (file: string) => readFileSync(`${pki}/${file}`);
   const secureContext = createSecureContext({ ca: read('ca.crt'), cert: read('admin.crt'), key: read('admin.key') });
@@ -19,7 +19,7 @@ export function directApi(): Api {
   };
 }
 
-/** In all namespaces, for as long as this process runs. Begins again where the server ends a watch. */
+/** Watches a kind in all namespaces for as long as this process runs. Restarts when the server ends a watch. */
 export async function follow<T extends KubeObject>(
   api: Api,
   kind: Kind<T>,
@@ -32,7 +32,7 @@ export async function follow<T extends KubeObject>(
   }
 }
 
-/** As fast as the API server takes them, but no request waits in a line until its deadline has passed. */
+/** Sends a request for each item, eight at a time: as fast as the API server takes them, but none waits in a queue past its deadline. */
 export async function forAll<T>(all: readonly T[], request: (each: T) => Promise<void>): Promise<void> {
   const left = all.values();
   const lane = async () => {
@@ -41,7 +41,7 @@ export async function forAll<T>(all: readonly T[], request: (each: T) => Promise
   await Promise.all(Array.from({ length: 8 }, lane));
 }
 
-/** There already, or changed since: the watch tells of what it is now. */
+/** Swallows 409 and 404: the object exists already or has changed, and the watch delivers its current state. */
 export function passing(error: unknown): void {
   if (!(error instanceof ApiError && (error.status === 409 || error.status === 404))) throw error;
 }

@@ -7,7 +7,7 @@ import { patienceSeconds } from '../../../test/support/e2e/wait.ts';
 import { follow, placeOf, type At } from './api.ts';
 import { clusterName, schedulerName, size, storageClassName } from './layout.ts';
 
-/** The last ones of a thousand are created on a machine that is half busy with the others. */
+/** Extra timeout for each cluster: the last ones of a thousand are created on a machine that is half busy with the others. */
 const secondsForEach = 3;
 
 export class Clusters {
@@ -33,7 +33,7 @@ export class Clusters {
     return status?.plan?.kind === 'Settled' && status.readyMembers === size;
   }
 
-  /** By the status. */
+  /** Whether the cluster's status reports the member as healthy. */
   isHealthy({ namespace, name }: At): boolean {
     return this.#statuses.get(namespace)?.members?.find((member) => member.name === name)?.healthy === true;
   }
@@ -54,7 +54,7 @@ export class Clusters {
     return [...byPlan].map(([reason, all]) => `${all.length} ${reason}`).join(', ');
   }
 
-  /** The seconds until this holds. It is asked often, so it must make no request. */
+  /** Measures the seconds until `holds` is true of all namespaces. It is polled often, so it must make no request. */
   async secondsUntil(
     what: string,
     namespaces: readonly string[],

@@ -55,7 +55,7 @@ async function createAll({ api, clusters, namespaces, note }: Fleet): Promise<vo
   console.log(`seconds of CPU: ${inWords(cpu)}`);
 }
 
-/** One in each older cluster, until the signal. Resolves to the seconds of each repair. */
+/** Makes one member in each older cluster lose its volume, until the signal. Resolves to the seconds of each repair. */
 async function loseMembers(fleet: Fleet, signal: AbortSignal): Promise<number[]> {
   const times: number[] = [];
   for (const namespace of older) {

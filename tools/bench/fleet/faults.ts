@@ -1,4 +1,4 @@
-// After a long rest, members and a replica fail. The figures say how long the operator needs to notice, and to act.
+// After a long idle time, members and a replica fail. The figures say how long the operator needs to notice, and to act.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tableIn } from '../../../src/kube/sharding/share-table.ts';
 import { pods } from '../../../test/support/e2e/kinds.ts';
@@ -13,7 +13,7 @@ import { checkShares, pagesOf, shareOf } from './replicas.ts';
 /** Of each kind. */
 const faults = 6;
 
-/** So that the faults meet the operator at different moments between two looks. */
+/** Staggers the faults, so that they fall on different points between two polls of the operator. */
 const betweenFaultsMs = 700;
 
 const isEven = (n: number): boolean => n % 2 === 0;
@@ -67,7 +67,7 @@ async function newPod({ api, clusters, kubelet }: Fleet, member: At): Promise<nu
 
 const afterKillMs = 45_000;
 
-/** Resolves to the seconds until these processes have no share. */
+/** Resolves to the seconds until these processes own no shard. */
 async function replaced(fleet: Fleet, killed: readonly string[]): Promise<number> {
   const from = performance.now();
   while ((await ownersIn(fleet)).some((owner) => killed.includes(owner))) await sleep(200);

@@ -1,4 +1,4 @@
-// What each part of the benchmark works with.
+// The context that all parts of the fleet benchmark share.
 import type { Api } from '../../../test/support/e2e/api.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Amount } from '../page.ts';

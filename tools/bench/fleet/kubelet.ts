@@ -17,6 +17,7 @@ const tryAgainMs = 10_000;
 /** A kubelet lists its containers once a second. */
 const noticeMs = 1_000;
 
+/** What the fake kubelet keeps for one Pod. */
 interface Place {
   pod: Stored<Pod>;
   readonly sandbox: Sandbox;
@@ -180,7 +181,7 @@ function isDue(place: Place): boolean {
   return isLongAgo(place) || (place.sandbox.started === 0 && place.tried?.metadata !== metadataOf(place.pod));
 }
 
-/** What a status says to whoever reads it. */
+/** The parts of a Pod status that matter to its readers, as a string to compare. */
 const told = (status: Pod['status']): string =>
   JSON.stringify([
     status?.podIP,

@@ -1,9 +1,9 @@
 // Addresses, nodes and names of a fleet. Pure.
 
-/** In the run's own network namespace and outside of all that is used in it. */
+/** The members' addresses: in the run's own network namespace, and outside of all that is used in it. */
 export const range = '10.250.0.0/16';
 
-/** Of the n-th member, from 0. */
+/** The IP address of the n-th member, from 0. */
 export const addressOf = (n: number): string => `10.250.${1 + Math.floor(n / 250)}.${1 + (n % 250)}`;
 
 export const storageClassName = 'fleet';
@@ -19,11 +19,11 @@ export const figuresFile = 'fleet.json';
 export const numbered = (prefix: string, count: number): string[] =>
   Array.from({ length: count }, (_, n) => `${prefix}${n + 1}`);
 
-/** A hundred Pods on each node, and room for a replacement beside the three members. */
+/** The node names for so many clusters: a hundred Pods on each, and room for a replacement beside the three members. */
 export const nodesFor = (clusters: number): string[] =>
   numbered('fleet-node', Math.max(size + 1, Math.ceil((clusters * size) / 100)));
 
-/** So many, or all, at even distances and with the last one: the operator can work in the order of names. */
+/** Takes `count` items, or all, evenly spaced and including the last: the operator can work in the order of names. */
 export function sampleOf<T>(all: readonly T[], count: number): T[] {
   const part = (n: number) => Math.floor((n * count) / all.length);
   return all.filter((_, n) => part(n + 1) > part(n));

@@ -1,4 +1,4 @@
-// What a fake member answers to the calls of etcd's API that a creation, a repair and a look need.
+// A fake member's handlers for the etcd API calls that creation, repair and observation need.
 import {
   create,
   fromBinary,
@@ -51,7 +51,7 @@ const listed = async (etcd: Etcd, at: Endpoint, members: readonly Member[]) => (
   members: members.map(memberOf),
 });
 
-/** By the path of the call. */
+/** The handlers, by gRPC method path. */
 export const calls: ReadonlyMap<string, Call> = new Map([
   read(KV.method.range, async (etcd, at) => etcd.members(at).then(() => headed(etcd, at))),
   read(Maintenance.method.status, async (etcd, at) => {
@@ -74,7 +74,7 @@ export const calls: ReadonlyMap<string, Call> = new Map([
   ),
 ]);
 
-/** The page of a real member has about this size, and the operator searches all of it. */
+/** Pads the metrics page to about a real member's size, because the operator searches all of it. */
 const otherMetrics = 'grpc_server_handled_total{grpc_code="OK",grpc_method="Range",grpc_type="unary"} 0\n'.repeat(1500);
 
 export async function metricsPage(etcd: Etcd, at: Endpoint, memberID: bigint): Promise<string> {

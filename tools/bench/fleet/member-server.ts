@@ -19,7 +19,7 @@ export interface Served {
   readonly onChange: () => void;
 }
 
-/** Serves what this etcd says of the member at this address. Resolves to what ends that, as the end of a process does. */
+/** Serves the fake member at its address. Resolves to a function that closes all sockets, as the end of a process does. */
 export async function serveMember(served: Served): Promise<() => void> {
   const at = { host: served.host, serverName: served.host };
   const grpc = createCalls().on('stream', (stream, { ':path': path = '' }) => {
@@ -67,7 +67,7 @@ const prefixBytes = 5;
 const head = { ':status': 200, 'content-type': 'application/grpc' };
 const askAgainMs = 100;
 
-/** A member that does not serve clients yet keeps their calls waiting, as etcd does. */
+/** Handles one gRPC call. A member that does not serve clients yet keeps their calls waiting, as etcd does. */
 async function answer(served: Served, stream: ServerHttp2Stream, path: string, request: Buffer): Promise<void> {
   const { etcd, host, onChange } = served;
   const call = calls.get(path);
@@ -94,7 +94,7 @@ function send(stream: ServerHttp2Stream, message: Uint8Array): void {
   stream.end(Buffer.concat([prefix, message]));
 }
 
-/** Clients tell the refusals of etcd apart by their words. */
+/** Ends a call with etcd's error message, by which clients tell its errors apart. */
 function refuse(stream: ServerHttp2Stream, { message }: EtcdError): void {
   stream.respond(
     { ...head, 'grpc-status': codes.UNAVAILABLE, 'grpc-message': encodeURI(message) },

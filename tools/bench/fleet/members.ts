@@ -3,7 +3,7 @@ import type { StartOptions } from '../../../test/support/fakes/etcd-start.ts';
 import { FakeEtcd } from '../../../test/support/fakes/etcd.ts';
 import { serveMember } from './member-server.ts';
 
-/** After so many seconds without a start, an end or a change, time changes nothing in a fake etcd. So a fleet at rest costs no ticks. */
+/** After so many seconds without a start, stop or change, time changes nothing in a fake etcd. So an idle fleet costs no ticks. */
 const restlessTicks = 15;
 
 export class Members {
@@ -19,7 +19,7 @@ export class Members {
     return etcd;
   }
 
-  /** A second of etcd. Returns the addresses of members that have learned of their removal, and have ended. */
+  /** Advances etcd by a second. Returns the addresses of members that have learned of their removal, and have ended. */
   tick(): string[] {
     const ended: string[] = [];
     for (const [etcd, ticks] of this.#restless) {
@@ -31,7 +31,7 @@ export class Members {
     return ended;
   }
 
-  /** Resolves to the last words of a process that ends at once. */
+  /** Starts a member. Resolves to its exit message if it ends at once. */
   async start(namespace: string, options: StartOptions): Promise<string | undefined> {
     const { host, disk } = options;
     const etcd = this.#stirred(namespace);
@@ -55,7 +55,7 @@ export class Members {
     this.#stirred(namespace).reconnect(host);
   }
 
-  /** What no operator is allowed to do, and this one has done. */
+  /** The safety violations that the fake etcds have recorded of the operator. */
   violations(): string[] {
     return [...this.#etcds].flatMap(([namespace, etcd]) => etcd.violations.map((words) => `${namespace}: ${words}`));
   }

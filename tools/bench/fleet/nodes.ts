@@ -10,7 +10,7 @@ export async function makeNodes(api: Api, nodeNames: readonly string[]): Promise
   await Promise.all(nodeNames.map((name) => makeNode(api, name)));
 }
 
-/** As kubelets do, or Kubernetes would take the nodes for lost. */
+/** Renews the nodes' Leases as kubelets do, or Kubernetes would take the nodes for lost. */
 export async function keepNodes(api: Api, nodeNames: readonly string[]): Promise<void> {
   for await (const _ of every(renewMs)) {
     await Promise.all(nodeNames.map((name) => renew(api, name)));

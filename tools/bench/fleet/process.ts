@@ -1,4 +1,4 @@
-// Runs inside the local cluster: plays the nodes and the members of a fleet, and measures the operator. Arguments: the name of the local
+// Runs inside the local cluster: simulates the nodes and the members of a fleet, and measures the operator. Arguments: the name of the local
 // cluster, the number of clusters, and the number of replicas.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

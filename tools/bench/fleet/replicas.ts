@@ -13,7 +13,7 @@ const deployment = ['deployment/etcd-operator', '--namespace', operatorNamespace
 const podsOf = (api: Api) =>
   api.list(pods, { namespace: operatorNamespace, labels: 'app.kubernetes.io/name=etcd-operator' });
 
-/** Twice the target, so that a miss is a figure and no crash. */
+/** Sets the operator's memory limit to twice the target, so that a miss is a figure and no crash. */
 export async function allowMemory({ local }: Fleet): Promise<void> {
   await local.kubectl(['set', 'resources', ...deployment, '--limits=memory=1Gi']);
 }
@@ -52,7 +52,7 @@ export function checkShares(pages: PagesByReplica, namespaces: readonly string[]
 
 const betweenLooksMs = 5_000;
 
-/** Longer than a new replica waits for its first clusters. */
+/** Polls without a change that end the rebalancing: longer than a new replica waits for its first clusters. */
 const quietLooks = 5;
 
 /** Adds replicas, and resolves when no cluster moves any more. */
@@ -71,13 +71,13 @@ export async function measureSpread(fleet: Fleet, replicas: number): Promise<voi
   fleet.note({ title: 'meanwhile: most clusters that wait for their next replica', values: [mostLeft] });
 }
 
-/** For what a creation has stirred up to end. */
+/** The wait for the activity after a creation to end. */
 const calmMs = 45_000;
 
 /** As often as Prometheus usually asks. The replica pays for each page. */
 const scrapeSeconds = 30;
 
-/** `alone`: one replica carries all, which is what the targets are for. */
+/** Measures the replicas' costs while nothing happens. `alone`: one replica carries all, which is what the targets are for. */
 export async function measureRest({ api, namespaces, note }: Fleet, title: string, alone: boolean): Promise<void> {
   if (alone) await sleep(calmMs);
   const [from, cpu] = [performance.now(), cpuSeconds()];

@@ -1,4 +1,4 @@
-// Who uses the machine: the processes of the local cluster, from /proc.
+// CPU and memory use of the local cluster's processes, from /proc.
 import { readdirSync, readFileSync } from 'node:fs';
 
 export const operator = 'operator';
@@ -43,7 +43,7 @@ export const peakOfOperatorMB = (): number =>
 
 type Counts = ReadonlyMap<string, number>;
 
-/** What has grown, the most first. */
+/** The counters that have increased, by how much, the largest first. */
 export const growthOf = (before: Counts, after: Counts): Counts =>
   new Map(
     [...after]
@@ -52,7 +52,7 @@ export const growthOf = (before: Counts, after: Counts): Counts =>
       .sort(([, a], [, b]) => b - a),
   );
 
-/** Leaves out what is too small to show. */
+/** Formats the counts, without those that are too small to show. */
 export const inWords = (counts: Counts, divisor = 1): string =>
   [...counts]
     .filter(([, count]) => count / divisor >= 0.1)

@@ -11,7 +11,7 @@ export async function makeStorageClass(api: Api): Promise<void> {
   await api.create(storageClasses, { metadata: { name: storageClassName }, ...volumesAreMadeForClaims });
 }
 
-/** `onBound`: a Pod can mount the PVC. */
+/** Creates a PersistentVolume for each PVC of the fleet. `onBound`: a Pod can mount the PVC. */
 export function keepVolumes(api: Api, onBound: (claim: At, disk: FakeDisk) => void): Promise<never> {
   /** By the UID of the PVC. */
   const disks = new Map<string, FakeDisk>();
