@@ -1,4 +1,5 @@
-# A cluster for production. All fields are optional. The comments say why you would set them.
+# A cluster for production, and its snapshot schedule. docs/production.md has the checklist.
+# First set your bucket below, and create the Secret backup-keys with accessKeyID and secretAccessKey.
 apiVersion: etcdoperator.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -20,16 +21,27 @@ spec:
       mode: Require
     client:
       mode: Require
+  auth:
+    # Each client needs a user: give each application an EtcdUser (user.yaml).
+    # In a running cluster, this locks out clients without one. docs/users.md has the steps.
+    enabled: true
   backup:
     # Snapshots, schedules and restores can use only the destination below. Otherwise their authors choose any server and any Secret.
     restrictDestination: true
-    # The cluster has no snapshots until you set this. docs/snapshots.md shows the other stores, and encryption.
-    # destination:
-    #   type: S3
-    #   prefix: production
-    #   s3:
-    #     bucket: etcd-backups
-    #     credentialsSecret: backup-keys
+    # Object storage that is not lost with the members. docs/stores.md covers GCS, Azure and volumes.
+    destination:
+      type: S3
+      prefix: production
+      s3:
+        bucket: etcd-backups
+        credentialsSecret: backup-keys
+    # Continuous backup: point-in-time recovery for the last 72 hours, with an RPO of about 2 s.
+    history:
+      interval: 2s
+      keep: 72h
+    # Backups have all keys and values. To encrypt them, add the public key from `age-keygen`, and decryptionSecret below.
+    # encryption:
+    #   recipients: [age1...]
   storage:
     # The volume holds the log and two copies of the database. You can raise the size later. Volumes never shrink.
     size: 20Gi
@@ -80,3 +92,23 @@ spec:
       mode: Periodic
       period: 1h
     metrics: Extensive
+---
+apiVersion: etcdoperator.dev/v1alpha1
+kind: EtcdSnapshotSchedule
+metadata:
+  name: production-nightly
+spec:
+  clusterName: production
+  schedule: 0 2 * * *
+  # The first snapshot shows at once whether the bucket works.
+  immediate: true
+  retention:
+    daily: 7
+    weekly: 4
+    monthly: 12
+  template:
+    spec:
+      # Each run restores its snapshot, and the last hours of the continuous backup, to a temporary volume.
+      verify: Restore
+      # With encryption: the Secret with the private key.
+      # decryptionSecret: backup-identity
