@@ -62,7 +62,7 @@ describe('a time', () => {
 });
 
 test('the documents show the real screen', () => {
-  expect(readFileSync('docs/plugin.md', 'utf8')).toContain(historyScreen(shopWith(), clock));
+  expect(readFileSync('docs/point-in-time-recovery.md', 'utf8')).toContain(historyScreen(shopWith(), clock));
 });
 
 test('the example for a young history is inside of it', () => {
